@@ -3,9 +3,9 @@
 //! Configuration means the objects and their settings. It excludes application data and runtime state, although the
 //! database stores some of that state.
 
+use crate::classification::DataClass;
 use crate::command::PropertyScope;
 use crate::keys::{self, PARAMETERS};
-use model::fold::equals;
 use model::hive::{Key, diff_subkeys, diff_values, join};
 use model::{Hive, Reason, RequestId, Requester, Value, WallTime};
 
@@ -95,9 +95,9 @@ pub(crate) fn changed_object(class: &str, old: Option<&Key>, new: Option<&Key>) 
         (_, None) => Fate::Deleted,
         _ => Fate::Changed,
     };
-    let mut values = changed_values(PropertyScope::Common, old, new);
+    let mut values = changed_values(class, PropertyScope::Common, old, new);
     let (old, new) = (old.and_then(|key| key.subkey(PARAMETERS)), new.and_then(|key| key.subkey(PARAMETERS)));
-    values.extend(changed_values(PropertyScope::Private, old, new));
+    values.extend(changed_values(class, PropertyScope::Private, old, new));
     if fate == Fate::Changed && values.is_empty() {
         return None;
     }
@@ -105,10 +105,9 @@ pub(crate) fn changed_object(class: &str, old: Option<&Key>, new: Option<&Key>) 
     Some(ChangedObject { path, name: name_of(class, key), group: String::new(), fate, values })
 }
 
-fn changed_values(scope: PropertyScope, old: Option<&Key>, new: Option<&Key>) -> Vec<ChangedValue> {
-    let is_configuration =
-        |name: &str| scope == PropertyScope::Private || !OPERATIONAL_VALUES.iter().any(|other| equals(other, name));
-    let other = diff_values(old, new).into_iter().filter(|value| is_configuration(value.name));
+fn changed_values(class: &str, scope: PropertyScope, old: Option<&Key>, new: Option<&Key>) -> Vec<ChangedValue> {
+    let is_recorded = |name: &str| DataClass::of_value(class, scope, name) != DataClass::Operation;
+    let other = diff_values(old, new).into_iter().filter(|value| is_recorded(value.name));
     let changes = other.map(|value| ChangedValue {
         scope,
         name: value.name.into(),

@@ -6,6 +6,8 @@ use model::Value;
 pub const KEY: &str = "WebConsole";
 /// Key with one subkey for each recent request that had an idempotency key.
 pub const IDEMPOTENCY_KEYS: &str = "WebConsoleRequests";
+/// Key with the logins of each account that have ended before they expire.
+pub const LOGOUTS: &str = "WebConsoleLogouts";
 /// Name of the validation check.
 pub const CHECK: &str = "https";
 

@@ -4,6 +4,7 @@
 
 pub mod alert;
 pub mod answer;
+pub mod classification;
 pub mod command;
 pub mod copies;
 pub mod creation;
@@ -19,5 +20,6 @@ pub mod record;
 pub mod rolling_update;
 pub mod sealed;
 pub mod stored;
+pub mod token;
 
 pub use command::Command;

@@ -44,7 +44,8 @@ pub fn renumbered(hive: &Hive, old: &[String], mut new_id: impl FnMut() -> Guid)
     builder.finish()
 }
 
-fn replace_ids(text: &str, ids: &BTreeMap<Folded, String>) -> String {
+/// Returns the text with each id that `ids` has replaced by its new one.
+pub fn replace_ids(text: &str, ids: &BTreeMap<Folded, String>) -> String {
     let mut output = String::with_capacity(text.len());
     let mut rest = text;
     while let Some(first) = rest.chars().next() {

@@ -2,6 +2,7 @@
 //! with registry commands. From functional level 3 on, they are in the history and can be part of a transaction.
 
 use crate::alert::ALERTS;
+use crate::classification::RECORD_KEYS as CLASSES;
 use crate::command::{BatchStep, Command, RegistryCommand};
 use crate::history::{ChangedObject, changed_object};
 use crate::keys::{FILE_CHECKPOINTS, REGISTRY_CHECKPOINTS, RESOURCES};
@@ -13,9 +14,6 @@ use model::hive::{Hive, Key, diff_subkeys, join};
 pub const SECRETS: &str = "ClusterSecrets";
 /// Value of a secret's key: the secret, [sealed](crate::sealed) for the cluster name resource.
 pub const SECRET_VALUE: &str = "Value";
-
-/// The top-level keys whose subkeys are records.
-const CLASSES: [&str; 3] = [ALERTS, SECRETS, NODE_CHECKS];
 
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum RecordKind {

@@ -20,6 +20,7 @@ mod nodes;
 mod objects;
 mod query;
 mod request;
+pub mod role;
 mod security;
 mod storage;
 

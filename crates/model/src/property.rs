@@ -5,6 +5,7 @@
 //! involve several properties or the state (such as a node id that must exist). Those are checked where the property is
 //! used.
 
+pub mod input;
 mod markdown;
 mod number;
 pub mod row;

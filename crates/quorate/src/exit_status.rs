@@ -81,6 +81,12 @@ impl Failure {
         Failure { exit: Exit::Usage, refusal: Refusal::new(Win32Code::ERROR_INVALID_PARAMETER, message) }
     }
 
+    /// Converts the refusal of a function that has looked only at the arguments.
+    pub(crate) fn of_arguments(refusal: Refusal) -> Failure {
+        let is_usage = refusal.code == Win32Code::ERROR_INVALID_PARAMETER;
+        Failure { exit: if is_usage { Exit::Usage } else { Exit::Refused }, refusal }
+    }
+
     /// Creates an error from a local I/O error, such as an unreadable file.
     pub(crate) fn io(context: impl fmt::Display, error: &std::io::Error) -> Failure {
         let code = match error.kind() {

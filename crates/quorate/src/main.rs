@@ -17,10 +17,10 @@ mod exit_status;
 mod input;
 mod man_pages;
 mod nfs_clients;
+mod outcome;
 mod output;
 mod render;
 mod replica;
-mod role;
 mod serve;
 mod shell;
 mod stop_signals;
@@ -49,9 +49,10 @@ fn main() -> ExitCode {
     completion::complete_if_requested();
     let mut cli = match args::fast_parse::parse(std::env::args_os()).map_or_else(Cli::try_parse, Ok) {
         Ok(cli) => cli,
-        Err(error) => return usage::report(&error),
+        Err(error) => return usage::report(&args::help::with_grouped_commands(error)),
     };
     cli.global.typed = std::env::args_os().skip(1).map(|word| word.to_string_lossy().into_owned()).collect();
+    cli.global.plan |= cli.global.dry_run && !cli.command.has_own_dry_run();
     let output = Output::from_environment(cli.global.format());
     let result = match cli.command {
         // The service reports through its log and exit status only.
@@ -60,7 +61,7 @@ fn main() -> ExitCode {
         Command::Dev(dev) => dev::run(&dev, &output),
         Command::Completions { shell } => man_pages::print_completions(shell),
         Command::Man { dir } => man_pages::write_man_pages(&dir),
-        command => commands::run(command, &cli.global, &output),
+        command => commands::run(command, &cli.global, &output).and_then(|outcome| output.print_outcome(outcome)),
     };
     match result {
         Ok(()) => Exit::Success.code(),

@@ -1,7 +1,8 @@
 //! Writes results to stdout and notes and errors to stderr, in the requested format.
 
 use crate::args::Format;
-use crate::exit_status::Failure;
+use crate::exit_status::{Exit, Failure};
+use crate::outcome::Outcome;
 use crate::render::Page;
 use crate::render::printable;
 use serde::Serialize;
@@ -26,7 +27,7 @@ pub(crate) struct Output {
     /// True if stderr is a terminal. Hints and spinners are shown only there.
     pub(crate) error_terminal: bool,
     sink: Sink,
-    /// Notes and warnings, if the results are captured.
+    /// Notes and warnings, if they are collected.
     notes: Rc<RefCell<Vec<String>>>,
 }
 
@@ -37,7 +38,8 @@ enum Sink {
     Stdout {
         exit_on_close: bool,
     },
-    Buffer(Rc<RefCell<String>>),
+    /// Only notes and warnings are kept.
+    Notes,
     /// The lines of an HTTP response, including warnings.
     Stream(Sender<String>),
     Discard,
@@ -59,25 +61,23 @@ impl Output {
         }
     }
 
-    /// Returns an output that captures JSON results in the returned buffer, for callers within this process.
-    pub(crate) fn captured() -> (Output, Rc<RefCell<String>>) {
-        let buffer = Rc::<RefCell<String>>::default();
-        let output = Output {
+    /// Returns an output that keeps the notes and warnings, for callers within this process.
+    pub(crate) fn collecting() -> Output {
+        Output {
             format: Format::Json,
             page: Page { columns: None, colour: false },
             error_colour: false,
             error_terminal: false,
-            sink: Sink::Buffer(Rc::clone(&buffer)),
+            sink: Sink::Notes,
             notes: Rc::default(),
-        };
-        (output, buffer)
+        }
     }
 
     pub(crate) fn streamed(lines: Sender<String>) -> Output {
-        Output { sink: Sink::Stream(lines), ..Output::captured().0 }
+        Output { sink: Sink::Stream(lines), ..Output::collecting() }
     }
 
-    /// Returns the notes and warnings of a captured output.
+    /// Returns the notes and warnings of a collecting output.
     pub(crate) fn take_notes(&self) -> Vec<String> {
         self.notes.take()
     }
@@ -124,6 +124,18 @@ impl Output {
         }
     }
 
+    /// Prints the result of a command, and returns the failure of a check.
+    pub(crate) fn print_outcome(&self, mut outcome: Outcome) -> Result<(), Failure> {
+        let failed_check = outcome.failed_check.take();
+        // Unless the result is the message, it would contradict the error.
+        if let Some(failure) = failed_check.as_ref().filter(|failure| failure.exit != Exit::CheckFailed) {
+            return Err(failure.clone());
+        }
+        let text = if self.is_json() { outcome.to_json() } else { outcome.into_text(&self.page) };
+        text.inspect(|text| self.print_line(text.trim_end_matches('\n')));
+        failed_check.map_or(Ok(()), Err)
+    }
+
     /// Prints one item of a stream, as a line of JSON or as text.
     pub(crate) fn stream_item<T: Serialize + ?Sized>(&self, view: &T, render: impl FnOnce(&Page) -> String) {
         if self.is_json() {
@@ -146,14 +158,13 @@ impl Output {
                     std::process::exit(0);
                 }
             }
-            Sink::Buffer(buffer) => buffer.borrow_mut().push_str(text),
             // The command has a thread of its own, but `blocking_send` refuses to run inside its runtime.
             Sink::Stream(lines) => {
                 while let Err(TrySendError::Full(_)) = lines.try_send(text.to_owned()) {
                     std::thread::sleep(FULL_STREAM_RETRY_INTERVAL);
                 }
             }
-            Sink::Discard => {}
+            Sink::Notes | Sink::Discard => {}
         }
     }
 
@@ -170,7 +181,7 @@ impl Output {
     fn print_error(&self, text: &str) {
         match self.sink {
             Sink::Stdout { .. } => drop(writeln!(std::io::stderr().lock(), "{text}")),
-            Sink::Buffer(_) => self.notes.borrow_mut().push(text.to_owned()),
+            Sink::Notes => self.notes.borrow_mut().push(text.to_owned()),
             Sink::Stream(_) => self.print_line(text),
             Sink::Discard => {}
         }
@@ -192,7 +203,7 @@ impl Output {
 
     /// Prints a warning to stderr.
     pub(crate) fn warn(&self, text: &str) {
-        if let Sink::Buffer(_) = self.sink {
+        if let Sink::Notes = self.sink {
             self.print_error(&format!("Warning: {text}"));
         } else if self.is_json() {
             self.print_error(&serde_json::json!({ "warning": text }).to_string());

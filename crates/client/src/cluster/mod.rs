@@ -63,12 +63,21 @@ impl<'a> Object<'a> {
             | Object::NetworkInterface(name) => name,
         }
     }
+
+    /// Returns the command that changes properties of the object, for use in a transaction.
+    pub fn set_properties_command(self, scope: PropertyScope, changes: Vec<PropertyChange>) -> Command {
+        set_properties(self, scope, changes)
+    }
 }
 
 impl Client {
+    pub(crate) async fn has_level(&self, version: model::Version) -> Result<bool, Refusal> {
+        Ok(self.cluster().await?.functional_level >= version.level.into())
+    }
+
     /// Refuses below a functional level. `needs` begins the sentence: "Secrets need".
     pub(crate) async fn require_level(&self, version: model::Version, needs: &str) -> Result<(), Refusal> {
-        if self.cluster().await?.functional_level >= version.level.into() {
+        if self.has_level(version).await? {
             return Ok(());
         }
         let message = format!("{needs} functional level {}", version.level);

@@ -36,7 +36,8 @@ impl Client {
     pub async fn configuration(&self) -> Result<Hive, Refusal> {
         let only = keys::CLASSES
             .iter()
-            .chain(&[keys::PARAMETERS, api::alert::ALERTS, api::record::SECRETS, api::node_check::NODE_CHECKS])
+            .chain(&[keys::PARAMETERS])
+            .chain(&api::classification::RECORD_KEYS)
             .map(ToString::to_string)
             .collect();
         let keys = self.query_key_tree(KeyTreeQuery { path: String::new(), depth: DEPTH, only }).await?;

@@ -3,6 +3,7 @@
 
 pub(crate) mod outcome;
 pub(crate) mod plan;
+mod transaction;
 
 use crate::Client;
 use crate::connection::rpc;

@@ -3,10 +3,11 @@
 
 use crate::Client;
 use crate::connection::cluster_file::{Token, write};
+use api::token::{EXPIRY, KEYS as CLIENTS};
 use model::name::check_key_name;
 use model::security::access::Rights;
 use model::security::sid::{Account, Sid};
-use model::{PublicKey, Refusal, Value, Version, Win32Code};
+use model::{Feature, PublicKey, Refusal, Value, Version, WallTime, Win32Code};
 use proto::client::NodeView;
 use proto::command::types::BatchStep;
 use std::collections::BTreeMap;
@@ -14,8 +15,6 @@ use std::time::Duration;
 use tls::Credentials;
 use tokio::time::{Instant, sleep};
 
-/// Database key that maps the name of each token to its public key.
-pub(crate) const CLIENTS: &str = "Clients";
 /// Database key that holds the public keys of the nodes' certificates.
 const SIGNING: &str = "Cryptography\\Signing";
 /// Prefix that marks an account name as the name of a token.
@@ -48,6 +47,39 @@ impl Client {
         rights: Rights,
         certificate: Option<&[u8]>,
     ) -> Result<AccessToken, Refusal> {
+        self.create_token(name, rights, certificate, None).await
+    }
+
+    /// Like [`Client::create_access_token`], for a token that every node refuses from `expires` on, by its own clock.
+    /// Requires functional level 4.
+    pub async fn create_expiring_token(
+        &self,
+        name: &str,
+        rights: Rights,
+        certificate: Option<&[u8]>,
+        expires: WallTime,
+    ) -> Result<AccessToken, Refusal> {
+        self.require_level(Feature::TokenExpiry.since(), "A token that expires needs").await?;
+        self.create_token(name, rights, certificate, Some(expires)).await
+    }
+
+    /// Returns the time at which each token expires, for those that do.
+    pub async fn token_expiry(&self) -> Result<BTreeMap<Sid, WallTime>, Refusal> {
+        let values = self.key_tree_if_any(EXPIRY).await?.into_iter().flat_map(|key| key.values);
+        let read = |(sid, value): (String, Value)| match value {
+            Value::Qword(at) => Some((sid.parse().ok()?, WallTime(at))),
+            _ => None,
+        };
+        Ok(values.filter_map(read).collect())
+    }
+
+    async fn create_token(
+        &self,
+        name: &str,
+        rights: Rights,
+        certificate: Option<&[u8]>,
+        expires: Option<WallTime>,
+    ) -> Result<AccessToken, Refusal> {
         check_key_name("token", name)?;
         let (key, token) = match certificate {
             Some(certificate) => (tls::key_of_pem(certificate).ok_or_else(invalid_certificate)?, None),
@@ -64,11 +96,15 @@ impl Client {
         let nodes = self.nodes_for_clients().await?;
         let sid = Account::of_key(&key).sid();
         let value = Value::Binary(key.to_vec().into());
-        let store_key = vec![
+        let mut store_key = vec![
             BatchStep::CreateKey { path: CLIENTS.into() },
             BatchStep::ValueNotExists { name: name.into() },
             BatchStep::SetValue { name: name.into(), value },
         ];
+        if let Some(expires) = expires {
+            store_key.push(BatchStep::CreateKey { path: EXPIRY.into() });
+            store_key.push(BatchStep::SetValue { name: sid.to_string(), value: Value::Qword(expires.0) });
+        }
         self.change_access(&sid, model::security::access::Change::Allow(rights), &store_key).await?;
         let heading = format!("Cluster {}, for {name}", self.cluster().await?.name);
         Ok(AccessToken { account: format!("{PREFIX}{name}"), sid, file: write(&heading, token, &nodes) })
@@ -100,7 +136,9 @@ impl Client {
     pub(crate) async fn delete_token_steps(&self, sid: &Sid) -> Result<Vec<BatchStep>, Refusal> {
         let name = self.tokens().await?.remove(sid);
         let steps = name.map(|name| [BatchStep::CreateKey { path: CLIENTS.into() }, BatchStep::DeleteValue { name }]);
-        Ok(steps.into_iter().flatten().collect())
+        let expires = self.token_expiry().await?.contains_key(sid);
+        let expiry = [BatchStep::CreateKey { path: EXPIRY.into() }, BatchStep::DeleteValue { name: sid.to_string() }];
+        Ok(steps.into_iter().chain(expires.then_some(expiry)).flatten().collect())
     }
 
     async fn public_keys(&self, path: &str) -> Result<Vec<(String, PublicKey)>, Refusal> {

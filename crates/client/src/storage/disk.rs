@@ -6,7 +6,7 @@ use model::disk_controls::{GROW, GrowRequest};
 use model::{Refusal, ResourceState, Value, Version, Win32Code, group_type, shell_word};
 use proto::client::{ControlResourceRequest, Disk, DiskPath, DisksReply, DisksRequest};
 use proto::command::Command;
-use proto::command::types::{ResourceCommand, Transaction};
+use proto::command::types::ResourceCommand;
 
 pub(crate) const DISK: &str = "Physical Disk";
 /// Prefix of default disk names, as in WSFC.
@@ -89,13 +89,11 @@ impl Client {
             Some(name) => name,
             None => self.free_disk_name().await?,
         };
-        let id = self.create_resource(&group, &name, DISK, false).await?.to_string();
-        if let Err(refusal) = self.set_properties(Object::Resource(&id), PropertyScope::Private, changes).await {
-            // Roll back. If the resource cannot be deleted, `resource list` still shows it.
-            let _ = self.delete_resource(&id).await;
-            return Err(refusal);
-        }
-        Ok(id)
+        let id = model::ResourceId(crate::request::new_guid());
+        let create = ResourceCommand::Create { id, group, name, type_name: DISK.into(), separate_monitor: false };
+        let set = Object::Resource(&id.to_string()).set_properties_command(PropertyScope::Private, changes);
+        self.execute_all(vec![Command::Resource(create), set]).await?;
+        Ok(id.to_string())
     }
 
     /// Atomically gives an existing disk resource the group, name and mount points in `new`. On success the disk is
@@ -119,13 +117,26 @@ impl Client {
             let group = self.group(&group).await?.id;
             steps.extend((group != disk.group_id).then(|| move_to_group(disk, group)));
         }
-        self.check_while_offline(&steps).await?;
-        self.take_disk_offline(disk).await?;
-        let assigned = self.execute_together(steps, None).await;
-        if assigned.is_err() && disk.state() == ResourceState::Online {
+        self.execute_with_disks_offline(std::slice::from_ref(disk), steps).await
+    }
+
+    /// Takes the disks offline and executes the steps. If they are refused, the disks that were online are started again.
+    pub(crate) async fn execute_with_disks_offline(
+        &self,
+        disks: &[ResourceView],
+        steps: Vec<Command>,
+    ) -> Result<(), Refusal> {
+        if !disks.is_empty() {
+            self.check_while_offline(&steps).await?;
+        }
+        for disk in disks {
+            self.take_disk_offline(disk).await?;
+        }
+        let executed = self.execute_all(steps).await;
+        for disk in disks.iter().filter(|disk| executed.is_err() && disk.state() == ResourceState::Online) {
             self.online_resource(&disk.id).await?;
         }
-        assigned.map(drop).map_err(Refusal::without_step)
+        executed.map(drop)
     }
 
     /// Extends an online disk or shared volume to the size of its LUNs, with every layer up to the file system.
@@ -152,9 +163,9 @@ impl Client {
     }
 
     /// Checks `steps` for errors that taking the disk offline would not resolve, to avoid a needless outage.
-    async fn check_while_offline(&self, steps: &[Command]) -> Result<(), Refusal> {
-        match self.check(&Command::Transaction(Transaction { steps: steps.to_vec(), seen: None })).await {
-            Err(refusal) if refusal.code != Win32Code::ERROR_RESOURCE_ONLINE => Err(refusal.without_step()),
+    pub(crate) async fn check_while_offline(&self, steps: &[Command]) -> Result<(), Refusal> {
+        match self.check_all(steps.to_vec()).await {
+            Err(refusal) if refusal.code != Win32Code::ERROR_RESOURCE_ONLINE => Err(refusal),
             _ => Ok(()),
         }
     }
@@ -179,6 +190,26 @@ impl Client {
         let unseen = Disk { resource: resource.name.clone(), ..Disk::default() };
         let disk = seen.disks.iter().find(|disk| disk.resource == resource.name).unwrap_or(&unseen);
         self.check_disk(&seen, disk, purpose).await
+    }
+
+    /// Returns true if the resource is a disk in Available Storage that nobody uses.
+    pub async fn is_spare_disk(&self, resource: &ResourceView) -> Result<bool, Refusal> {
+        let group = self.group(&resource.group_id).await?;
+        Ok(resource.type_name == DISK && group.group_type == group_type::AVAILABLE_STORAGE && !resource.maintenance)
+    }
+
+    /// Returns the disk's resource in Available Storage, if any. Refuses a disk that belongs to another group.
+    pub async fn spare_resource_of(&self, disk: &Disk) -> Result<Option<ResourceView>, Refusal> {
+        if disk.resource.is_empty() {
+            return Ok(None);
+        }
+        let resource = self.resource(&disk.resource).await?;
+        if self.is_spare_disk(&resource).await? {
+            return Ok(Some(resource));
+        }
+        let message = format!("Disk {} already belongs to resource \"{}\"", disk.id, resource.name);
+        let next = format!("quorate resource show {}", shell_word(&resource.name));
+        Err(Refusal::new(Win32Code::ERROR_OBJECT_ALREADY_EXISTS, message).next(next))
     }
 
     /// Returns the id of Available Storage, the group of the disks that no role uses.

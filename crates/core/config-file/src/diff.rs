@@ -14,6 +14,7 @@ use model::fold::fold;
 use model::hive::join;
 use model::name::truncate;
 use model::secret::{MASK, mask_variable};
+use model::security::access::{self, AccessList};
 use model::{Hive, Value, property};
 use serde_json::Value as Json;
 use std::collections::{BTreeMap, BTreeSet};
@@ -206,7 +207,13 @@ impl<'a> DiffFormatter<'a> {
             value.texts_mut().iter_mut().for_each(|text| *text = mask_variable(text));
             match is_hidden {
                 true => Some(DisplayedValue { text: MASK.into(), json: Json::from(MASK) }),
-                false => Some(display_value(&write(&value, resolved.expected).0)),
+                false => {
+                    let shown = display_value(&write(&value, resolved.expected).0);
+                    Some(DisplayedValue {
+                        text: describe_access(&resolved.name, &value).unwrap_or(shown.text),
+                        ..shown
+                    })
+                }
             }
         };
         let before = if object.fate == Fate::Made { None } else { side(&value.before) };
@@ -244,6 +251,17 @@ fn type_of(hive: &Hive, object: &ChangedObject) -> String {
         Some(Value::Sz(name)) => name.clone(),
         _ => hive.key(&object.path).map(|key| text(key, keys::TYPE).to_owned()).unwrap_or_default(),
     }
+}
+
+/// Lists the entries of the access list, which is stored as a security descriptor.
+fn describe_access(name: &str, value: &Value) -> Option<String> {
+    let Value::Binary(bytes) = value else { return None };
+    let list = (name == access::PROPERTY).then(|| AccessList::of_property(bytes)).flatten()?;
+    let describe = |entry: &access::Entry| match entry.kind {
+        access::Kind::Allow => format!("{} {}", entry.sid, entry.rights),
+        access::Kind::Deny => format!("{} blocked", entry.sid),
+    };
+    Some(format!("[{}]", Vec::from_iter(list.entries().iter().map(describe)).join(", ")))
 }
 
 fn display_value(tree: &Tree) -> DisplayedValue {

@@ -2,7 +2,8 @@
 //!
 //! Everything here is a pure function of the cluster database. [`export()`] writes a file, [`desired_config`] computes
 //! the database that a file describes, [`difference`] and [`DiffFormatter`] describe the changes, and [`plan_steps`]
-//! returns the commands that make them. [`revert_change`] computes the database without an earlier change.
+//! returns the commands that make them. [`revert_change`] computes the database without an earlier change, and
+//! [`restored_config`] the one that a backup leads to.
 //!
 //! Out of scope: connecting to a cluster, so that any program with a connection can use this crate.
 
@@ -14,6 +15,7 @@ mod file_format;
 mod json_schema;
 mod properties;
 mod relations;
+mod restore;
 mod revert;
 mod steps;
 mod stored;
@@ -26,5 +28,6 @@ pub use diff::{DiffFormatter, DisplayedValue, ObjectDiff, ValueDiff, difference}
 pub use error::{ConfigFileError, Position};
 pub use export::{Exported, export};
 pub use json_schema::schema;
+pub use restore::restored_config;
 pub use revert::revert_change;
 pub use steps::{PlannedCommand, plan_steps};

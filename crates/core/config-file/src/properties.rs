@@ -3,9 +3,9 @@
 //! Names are resolved as by `quorate resource set`: common properties first, then the private properties of the type.
 
 use crate::stored::kind_of;
+use api::classification::DataClass;
 use api::command::PropertyScope;
-use api::history::OPERATIONAL_VALUES;
-use api::keys::{PARAMETERS, RESOURCE_TYPES};
+use api::keys::{CLASSES, PARAMETERS, RESOURCE_TYPES};
 use api::sealed;
 use model::fold::equals;
 use model::hive::{Key, join};
@@ -19,8 +19,6 @@ use resource_schema::ocf::AgentName;
 const NOT_IN_FILES: &[(ObjectKind, &[&str])] = &[
     (ObjectKind::Group, &["FaultDomain", "UpdateDomain", "CCFEpoch", "CCFEpochHigh"]),
     (ObjectKind::GroupSet, &["Name"]),
-    // A stale file must not grant rights that have been revoked.
-    (ObjectKind::Cluster, &[model::security::access::PROPERTY]),
     (ObjectKind::AffinityRule, &["RuleType", "Enabled"]),
 ];
 
@@ -96,8 +94,23 @@ impl<'a> PropertySchema<'a> {
     pub(crate) fn common(&self) -> impl Iterator<Item = &'static Property> + use<> {
         let other =
             NOT_IN_FILES.iter().find(|(kind, _)| *kind == self.kind).map_or::<&[&str], _>(&[], |(_, names)| *names);
-        let is_excluded = |name: &str| other.iter().chain(OPERATIONAL_VALUES).any(|other| *other == name);
-        property::table(self.kind).iter().filter(move |row| row.access == Access::ReadWrite && !is_excluded(row.name))
+        let class = self.class();
+        let is_included = move |name: &str| {
+            !other.contains(&name)
+                && DataClass::of_value(class, PropertyScope::Common, name) == DataClass::Configuration
+        };
+        property::table(self.kind).iter().filter(move |row| row.access == Access::ReadWrite && is_included(row.name))
+    }
+
+    fn class(&self) -> &'static str {
+        CLASSES.iter().find(|class| kind_of(class) == self.kind).copied().unwrap_or_default()
+    }
+
+    pub(crate) fn data_class(&self, scope: PropertyScope, name: &str) -> DataClass {
+        match self.private_row(name).filter(|_| scope == PropertyScope::Private) {
+            Some(row) if row.access == Access::ReadOnly => DataClass::Status,
+            _ => DataClass::of_value(self.class(), scope, name),
+        }
     }
 
     fn private_row(&self, name: &str) -> Option<&'static Property> {
@@ -163,8 +176,7 @@ impl<'a> PropertySchema<'a> {
         }
         for (name, value) in key.subkey(PARAMETERS).into_iter().flat_map(Key::values) {
             let resolved = self.find_private(name);
-            let is_read_only = matches!(resolved.expected, ExpectedType::Row(row) if row.access == Access::ReadOnly);
-            if is_read_only || self.kind == ObjectKind::Cluster && equals(name, model::health::PROPERTY) {
+            if self.data_class(PropertyScope::Private, name) != DataClass::Configuration {
                 continue;
             }
             if is_secret(name, value) {

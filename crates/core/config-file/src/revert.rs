@@ -10,10 +10,13 @@ use crate::stored::{NameIndex, class_and_key, kind_of, list, objects};
 use api::command::PropertyScope;
 use api::history::{Change, ChangedObject, ChangedValue, Fate, name_of};
 use api::keys::{self, PARAMETERS};
-use api::new_ids::renumbered;
+use api::new_ids::{renumbered, replace_ids};
 use api::record::{RecordKind, resource_of};
+use model::fold::{Folded, fold};
 use model::hive::join;
 use model::name::shorten;
+use model::security::access::{self, AccessList};
+use model::security::sid::Account;
 use model::{Guid, Hive, Refusal, Value, WallTime, Win32Code};
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -46,7 +49,10 @@ pub fn revert_change(
         return Err(Refusal::new(Win32Code::ERROR_NOT_SUPPORTED, message).next("quorate history"));
     }
     let later = &changes[at + 1..];
-    let mut reverter = Reverter { current, names: NameIndex::of(current), hive: current.clone(), later, number };
+    let names = NameIndex::of(current);
+    let change = &with_present_ids(change, later, &names);
+    check_no_token_is_revived(change)?;
+    let mut reverter = Reverter { current, names, hive: current.clone(), later, number };
     for object in &change.objects {
         match object.fate {
             Fate::Deleted => reverter.recreate(object)?,
@@ -62,6 +68,45 @@ pub fn revert_change(
     let ids = ids.filter(|(class, _)| !["", keys::AFFINITY_RULES, keys::RESOURCE_TYPES].contains(class));
     let ids: Vec<String> = ids.map(|(_, key)| key.to_owned()).collect();
     Ok(renumbered(&reverter.hive, &ids, new_id))
+}
+
+/// Objects that were deleted and recreated after the change have new ids, by which it has to refer to them now. Those
+/// that the change itself created are left out, so that their successors are not deleted.
+fn with_present_ids(change: &Change, later: &[Change], names: &NameIndex) -> Change {
+    let is_created = |path: &str| change.objects.iter().any(|it| it.fate == Fate::Made && it.path == path);
+    let deleted = later.iter().flat_map(|later| &later.objects).filter(|object| object.fate == Fate::Deleted);
+    let successor = |object: &ChangedObject| {
+        let (class, old) = class_and_key(&object.path);
+        Some((fold(old), names.id(class, &object.name).filter(|_| !is_created(&object.path))?.to_owned()))
+    };
+    let ids: BTreeMap<Folded, String> = deleted.filter_map(successor).collect();
+    let mut change = change.clone();
+    for object in change.objects.iter_mut().filter(|_| !ids.is_empty()) {
+        object.path = replace_ids(&object.path, &ids);
+        let values = object.values.iter_mut().flat_map(|value| value.before.iter_mut().chain(&mut value.after));
+        values.flat_map(Value::texts_mut).for_each(|text| *text = replace_ids(text, &ids));
+    }
+    change
+}
+
+/// A token is revoked because somebody else may have it, and its name and expiry are deleted with it.
+fn check_no_token_is_revived(change: &Change) -> Result<(), Refusal> {
+    let list = |value: &Option<Value>| match value {
+        Some(Value::Binary(bytes)) => AccessList::of_property(bytes),
+        _ => None,
+    };
+    let values = change.objects.iter().filter(|object| object.path.is_empty()).flat_map(|object| &object.values);
+    for value in values.filter(|value| value.name == access::PROPERTY) {
+        let (before, after) = (list(&value.before), list(&value.after));
+        let is_removed =
+            |entry: &access::Entry| after.iter().flat_map(AccessList::entries).all(|it| it.sid != entry.sid);
+        let is_token = |entry: &&access::Entry| matches!(entry.sid.account(), Some(Account::Key(_)));
+        if before.iter().flat_map(AccessList::entries).filter(is_token).any(is_removed) {
+            let message = format!("Change {} revoked a token, which stays revoked; create a new one", change.number);
+            return Err(Refusal::new(Win32Code::ERROR_NOT_SUPPORTED, message).next("quorate access token --help"));
+        }
+    }
+    Ok(())
 }
 
 struct Reverter<'a> {

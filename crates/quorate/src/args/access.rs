@@ -1,10 +1,13 @@
 //! Arguments of `quorate access`.
 
+use crate::args::json;
 use clap::{Subcommand, ValueEnum};
 use client::Rights;
+use serde::Deserialize;
 use std::path::PathBuf;
 
-#[derive(Subcommand, Debug)]
+#[derive(Subcommand, Deserialize, Clone, Debug)]
+#[serde(rename_all = "kebab-case")]
 pub(crate) enum AccessCommand {
     /// List who may read or change the cluster
     ///
@@ -18,6 +21,7 @@ pub(crate) enum AccessCommand {
     /// (anonymous users).
     Grant {
         #[command(flatten)]
+        #[serde(flatten)]
         account: AccountName,
         /// Access level
         #[arg(value_enum)]
@@ -40,20 +44,26 @@ pub(crate) enum AccessCommand {
         /// Print only the secret, for the Authorization header of the HTTP API
         #[arg(long, conflicts_with = "certificate")]
         bearer: bool,
+        /// Refuse the token after this time, such as 90d [default: never]
+        #[arg(long, value_name = "TIME", value_parser = crate::args::parse_duration)]
+        #[serde(deserialize_with = "json::duration")]
+        expires: Option<std::time::Duration>,
     },
     /// Deny an account all access, regardless of any grants
     Block {
         #[command(flatten)]
+        #[serde(flatten)]
         account: AccountName,
     },
     /// Remove all entries for an account
     Remove {
         #[command(flatten)]
+        #[serde(flatten)]
         account: AccountName,
     },
 }
 
-#[derive(clap::Args, Debug)]
+#[derive(clap::Args, Deserialize, Clone, Debug)]
 pub(crate) struct AccountName {
     /// A user, a group (@GROUP), a token (key:NAME), Everyone, or a SID
     ///
@@ -62,7 +72,8 @@ pub(crate) struct AccountName {
     pub(crate) account: String,
 }
 
-#[derive(ValueEnum, Clone, Copy, PartialEq, Eq, Debug)]
+#[derive(ValueEnum, Deserialize, Clone, Copy, PartialEq, Eq, Debug)]
+#[serde(rename_all = "kebab-case")]
 pub(crate) enum GrantedRights {
     /// View everything, including the cluster database
     Read,

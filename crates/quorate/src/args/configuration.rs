@@ -1,10 +1,12 @@
 //! Arguments of `quorate export`, `apply`, `diff`, `history` and `revert`.
 
 use crate::args::ValueError;
+use crate::args::json;
 use clap::Args;
+use serde::Deserialize;
 use std::path::PathBuf;
 
-#[derive(Args, Debug)]
+#[derive(Args, Deserialize, Clone, Debug)]
 pub(crate) struct Export {
     /// Names or IDs of groups, group sets, affinity rules or fault domains [default: the whole cluster]
     #[arg(value_name = "GROUP")]
@@ -14,7 +16,7 @@ pub(crate) struct Export {
     pub(crate) file: Option<PathBuf>,
 }
 
-#[derive(Args, Debug)]
+#[derive(Args, Deserialize, Clone, Debug)]
 pub(crate) struct Apply {
     /// A file in the format of `quorate export`, or - for standard input
     #[arg(required_unless_present_any = ["schema", "filename"])]
@@ -22,9 +24,6 @@ pub(crate) struct Apply {
     /// Same as the FILE argument
     #[arg(short, long, alias = "file", value_name = "FILE", conflicts_with_all = ["file", "schema"])]
     pub(crate) filename: Option<PathBuf>,
-    /// Show what would change and whether the cluster would accept it, without changing anything
-    #[arg(long)]
-    pub(crate) dry_run: bool,
     /// Also delete what the file omits: properties and resources of its groups and, with `scope: cluster`, everything
     /// else
     ///
@@ -36,7 +35,7 @@ pub(crate) struct Apply {
     pub(crate) schema: bool,
 }
 
-#[derive(Args, Debug)]
+#[derive(Args, Deserialize, Clone, Debug)]
 #[command(after_help = "Exit status: 0 no differences, 1 differences, 2 invalid file or usage, 3 cluster unreachable.")]
 pub(crate) struct Diff {
     /// A file in the format of `quorate export`, or - for standard input
@@ -50,7 +49,7 @@ pub(crate) struct Diff {
     pub(crate) prune: bool,
 }
 
-#[derive(Args, Debug)]
+#[derive(Args, Deserialize, Clone, Debug)]
 pub(crate) struct History {
     /// Show only changes to this object (name or ID); a group includes its resources
     #[arg(value_name = "GROUP")]
@@ -60,14 +59,12 @@ pub(crate) struct History {
     pub(crate) limit: u32,
 }
 
-#[derive(Args, Debug)]
+#[derive(Args, Deserialize, Clone, Debug)]
 pub(crate) struct Revert {
     /// A change number from `quorate history`, or `last`
     #[arg(value_name = "CHANGE", value_parser = parse_change)]
+    #[serde(deserialize_with = "json::change")]
     pub(crate) change: ChangeSelector,
-    /// Show what would change and whether the cluster would accept it, without changing anything
-    #[arg(long)]
-    pub(crate) dry_run: bool,
 }
 
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
@@ -76,7 +73,7 @@ pub(crate) enum ChangeSelector {
     Number(u64),
 }
 
-fn parse_change(text: &str) -> Result<ChangeSelector, ValueError> {
+pub(crate) fn parse_change(text: &str) -> Result<ChangeSelector, ValueError> {
     if text.eq_ignore_ascii_case("last") {
         return Ok(ChangeSelector::Last);
     }

@@ -17,7 +17,7 @@ Steps with a value: set_value, value_equals, value_not_equals, value_greater, va
 
 Paths are relative to --root. Steps on values act on the key of the last create_key.";
 
-#[derive(Subcommand, Debug)]
+#[derive(Subcommand, Clone, Debug)]
 pub(crate) enum DbCommand {
     /// Read one value, or all values of a key
     Get {

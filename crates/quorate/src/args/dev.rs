@@ -4,7 +4,7 @@ use clap::{Args, ValueEnum};
 use std::net::SocketAddr;
 use std::path::PathBuf;
 
-#[derive(Args, Debug)]
+#[derive(Args, Clone, Debug)]
 pub(crate) struct Dev {
     /// Number of nodes [default: that of the cluster in the directory, or 3]
     #[arg(long, value_name = "N", value_parser = clap::value_parser!(u32).range(1..=5))]
@@ -22,7 +22,7 @@ pub(crate) struct Dev {
     pub(crate) no_demo: bool,
 }
 
-#[derive(Args, Debug)]
+#[derive(Args, Clone, Debug)]
 pub(crate) struct Serve {
     /// Settings file of this node; if it does not exist, the service waits for the machine to become a node
     #[arg(long, value_name = "FILE", default_value = "/etc/quorate/node.toml")]
@@ -59,7 +59,7 @@ pub(crate) enum LogFormat {
     Json,
 }
 
-#[derive(Args, Debug)]
+#[derive(Args, Clone, Debug)]
 pub(crate) struct DemoWeb {
     #[arg(long, value_name = "ADDRESS:PORT")]
     pub(crate) listen: SocketAddr,

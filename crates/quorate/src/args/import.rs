@@ -16,7 +16,7 @@ Examples:
 
 Exit status: 0 nothing was refused, 1 something was refused or the file is unreadable, 2 usage error.";
 
-#[derive(Subcommand, Debug)]
+#[derive(Subcommand, Clone, Debug)]
 pub(crate) enum ImportCommand {
     /// Convert the keepalived.conf of each node; needs no cluster, and starts nothing
     ///

@@ -6,7 +6,9 @@ pub(crate) mod configuration;
 pub(crate) mod db;
 pub(crate) mod dev;
 pub(crate) mod fast_parse;
+pub(crate) mod help;
 pub(crate) mod import;
+pub(crate) mod json;
 pub(crate) mod monitoring;
 pub(crate) mod plan;
 pub(crate) mod properties;
@@ -20,6 +22,7 @@ pub(crate) mod workloads;
 
 use clap::builder::styling::{AnsiColor, Styles};
 use clap::{Args, Parser, Subcommand, ValueEnum};
+use serde::Deserialize;
 use std::cell::OnceCell;
 use std::collections::BTreeMap;
 use std::path::PathBuf;
@@ -65,7 +68,7 @@ pub(crate) struct Cli {
     pub(crate) command: Command,
 }
 
-#[derive(Args, Clone, Debug)]
+#[derive(Args, Clone, Debug, Default)]
 #[command(next_help_heading = "Global options")]
 pub(crate) struct Global {
     /// Cluster to connect to: a socket path, HOST:PORT, a `quorate dev` directory, or the path or name of a `quorate
@@ -97,6 +100,9 @@ pub(crate) struct Global {
     /// Show what would change, and which groups would move, stop or start, without changing anything
     #[arg(long, global = true, conflicts_with = "if_unchanged")]
     pub(crate) plan: bool,
+    /// Same as `--plan`; `apply`, `revert` and `role create` show only the changes, and check them
+    #[arg(long, global = true, conflicts_with = "if_unchanged")]
+    pub(crate) dry_run: bool,
     /// Make the change only if its effect still matches the `--plan` output that printed this token
     #[arg(long, global = true, value_name = "TOKEN")]
     pub(crate) if_unchanged: Option<String>,
@@ -145,15 +151,17 @@ impl Global {
     }
 }
 
-#[derive(ValueEnum, Clone, Copy, PartialEq, Eq, Debug)]
+#[derive(ValueEnum, Clone, Copy, PartialEq, Eq, Debug, Default)]
 pub(crate) enum Format {
     /// Text and tables
+    #[default]
     Human,
     /// An array for lists, an object for `show`; errors are objects on stderr
     Json,
 }
 
-#[derive(Subcommand, Debug)]
+#[derive(Subcommand, Deserialize, Clone, Debug)]
+#[serde(rename_all = "kebab-case")]
 pub(crate) enum Command {
     /// Manage the cluster itself: creation, state, name, properties, leader
     #[command(subcommand)]
@@ -182,7 +190,7 @@ pub(crate) enum Command {
     /// Manage resource types
     #[command(subcommand)]
     ResourceType(workloads::resource_type::ResourceTypeCommand),
-    /// Create a role: a group with everything it needs, in one command
+    /// Manage roles: a group with everything it needs, in one command
     #[command(subcommand)]
     Role(workloads::role::RoleCommand),
     /// Manage scheduled tasks: commands that run at set times, once in the cluster
@@ -190,6 +198,7 @@ pub(crate) enum Command {
     Task(workloads::task::TaskCommand),
     /// Manage the libvirt domains that the cluster runs: show or change their XML, or give them back to libvirt
     #[command(subcommand)]
+    #[serde(skip)]
     Domain(workloads::domain::DomainCommand),
     /// Manage affinity rules, which keep groups together or apart
     #[command(subcommand)]
@@ -208,9 +217,11 @@ pub(crate) enum Command {
     Volume(storage::volume::VolumeCommand),
     /// Choose the authoritative replica of a DRBD disk
     #[command(subcommand)]
+    #[serde(skip)]
     Drbd(storage::drbd::DrbdCommand),
     /// Read and change the keys and values of the cluster database
     #[command(subcommand)]
+    #[serde(skip)]
     Db(db::DbCommand),
     /// Control who may read or change the cluster
     #[command(subcommand)]
@@ -237,6 +248,7 @@ pub(crate) enum Command {
     Diff(configuration::Diff),
     /// Convert the configuration of other cluster software into a file for `apply`
     #[command(subcommand)]
+    #[serde(skip)]
     Import(import::ImportCommand),
     /// Show who changed the configuration, and when, how and why
     History(configuration::History),
@@ -264,6 +276,7 @@ pub(crate) enum Command {
     },
     /// Print a one-line status for a monitoring system such as Icinga or Zabbix
     #[command(after_help = monitoring::check::EXAMPLES)]
+    #[serde(skip)]
     Check(monitoring::check::Check),
     /// Explain why something runs where it does or is not running, and what to do about it
     Explain(monitoring::explain::Explain),
@@ -306,20 +319,25 @@ pub(crate) enum Command {
     ///
     /// The console has the rights of the user who runs this command. The URL works once, within ten minutes. Without
     /// HTTPS, it works on the node itself or through a tunnel to it.
+    #[serde(skip)]
     Web {
         #[command(subcommand)]
         command: Option<web::WebCommand>,
     },
     /// Run a whole cluster on this machine, in the foreground, without root
+    #[serde(skip)]
     Dev(dev::Dev),
     /// Run the cluster service of one node
+    #[serde(skip)]
     Serve(dev::Serve),
     /// Print the completion script for a shell
+    #[serde(skip)]
     Completions {
         #[arg(value_enum)]
         shell: clap_complete::Shell,
     },
     /// Write the man pages to a directory
+    #[serde(skip)]
     Man {
         /// Directory for quorate.1, quorate-group.1 and so on; created if needed
         #[arg(long, value_name = "DIR")]
@@ -327,7 +345,14 @@ pub(crate) enum Command {
     },
     /// Run the demo web server of `quorate dev`
     #[command(hide = true)]
+    #[serde(skip)]
     DemoWeb(dev::DemoWeb),
+}
+
+impl Command {
+    pub(crate) fn has_own_dry_run(&self) -> bool {
+        matches!(self, Command::Apply(_) | Command::Revert(_) | Command::Role(workloads::role::RoleCommand::Create(_)))
+    }
 }
 
 /// Parses a duration such as `30`, `30s`, `500ms`, `5m` or `1h`.

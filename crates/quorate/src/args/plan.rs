@@ -1,8 +1,10 @@
 //! Arguments of `quorate plan`: dry runs of failures and other scenarios that `--plan` cannot express.
 
 use clap::Subcommand;
+use serde::Deserialize;
 
-#[derive(Subcommand, Debug)]
+#[derive(Subcommand, Deserialize, Clone, Debug)]
+#[serde(rename_all = "kebab-case")]
 pub(crate) enum PlanCommand {
     /// Show which groups would move and which would stop if nodes failed
     ///

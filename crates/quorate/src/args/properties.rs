@@ -1,14 +1,19 @@
 //! Arguments of the `set` and `properties` subcommands, shared by all kinds of object.
 
 use crate::args::ValueError;
+use crate::args::json;
 use clap::{Args, ValueEnum};
 use model::property::Syntax;
+pub(crate) use model::property::input::Assignment;
+use model::property::input::Input;
+use serde::Deserialize;
 
-#[derive(Args, Clone, Debug)]
+#[derive(Args, Deserialize, Clone, Debug)]
 #[group(skip)]
 pub(crate) struct Set {
     /// Properties and their new values; for a list, separate the items with commas or repeat the property
     #[arg(required = true, value_name = "PROPERTY=VALUE", value_parser = parse_assignment)]
+    #[serde(deserialize_with = "json::assignments")]
     pub(crate) assignments: Vec<Assignment>,
     /// Set only private properties [default: a common property with the same name takes precedence]
     #[arg(long)]
@@ -16,12 +21,16 @@ pub(crate) struct Set {
     /// Reset the properties to their defaults; give only their names
     #[arg(long)]
     pub(crate) reset: bool,
+    /// On the command line, a missing value is more likely a mistake. In JSON, it is an explicit null.
+    #[arg(skip)]
+    #[serde(skip, default = "crate::args::json::yes")]
+    pub(crate) resets_without_value: bool,
     /// Type of a new, user-defined private property
     #[arg(long = "type", value_enum, value_name = "TYPE", requires = "private")]
     pub(crate) syntax: Option<ValueType>,
 }
 
-#[derive(Args, Clone, Copy, Debug)]
+#[derive(Args, Deserialize, Clone, Copy, Debug)]
 #[group(skip)]
 pub(crate) struct Properties {
     /// List the private properties instead of the common ones
@@ -29,34 +38,26 @@ pub(crate) struct Properties {
     pub(crate) private: bool,
 }
 
-#[derive(Clone, PartialEq, Eq, Debug)]
-pub(crate) struct Assignment {
-    pub(crate) name: String,
-    /// The text after the first `=`, or `None` if there is no `=`.
-    pub(crate) text: Option<String>,
-}
-
-impl Assignment {
-    /// Returns true if the value is unambiguously a 32-bit number: `7000`, but not `007` or `7 Main Street`.
-    pub(crate) fn is_number(&self) -> bool {
-        let number = self.text.as_ref().and_then(|text| Some((text, text.parse::<u32>().ok()?.to_string())));
-        number.is_some_and(|(text, number)| *text == number)
+impl Set {
+    pub(crate) fn of(assignments: Vec<Assignment>) -> Set {
+        Set { assignments, private: false, reset: false, resets_without_value: false, syntax: None }
     }
 }
 
 pub(crate) fn parse_assignment(argument: &str) -> Result<Assignment, ValueError> {
-    let (name, text) = match argument.split_once('=') {
-        Some((name, text)) => (name, Some(text.to_owned())),
-        None => (argument, None),
+    let (name, input) = match argument.split_once('=') {
+        Some((name, text)) => (name, Input::Text(text.to_owned())),
+        None => (argument, Input::Default),
     };
     if name.trim().is_empty() {
         return Err(ValueError::MissingPropertyName);
     }
-    Ok(Assignment { name: name.to_owned(), text })
+    Ok(Assignment::new(name, input))
 }
 
 /// Value types of the cluster database.
-#[derive(ValueEnum, Clone, Copy, PartialEq, Eq, Debug)]
+#[derive(ValueEnum, Deserialize, Clone, Copy, PartialEq, Eq, Debug)]
+#[serde(rename_all = "kebab-case")]
 pub(crate) enum ValueType {
     /// Text
     Sz,

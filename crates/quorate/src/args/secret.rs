@@ -1,9 +1,11 @@
 //! Arguments of `quorate secret`.
 
 use clap::Subcommand;
+use serde::Deserialize;
 use std::path::PathBuf;
 
-#[derive(Subcommand, Debug)]
+#[derive(Subcommand, Deserialize, Clone, Debug)]
+#[serde(rename_all = "kebab-case")]
 pub(crate) enum SecretCommand {
     /// Create or replace a secret, with the value from standard input or a file
     ///

@@ -30,7 +30,7 @@ fn assignment_splits_at_the_first_equals_sign() {
     assert_eq!(group, "My Web");
     assert!(set.private);
     assert_eq!(set.assignments[0].name, "Url");
-    assert_eq!(set.assignments[0].text.as_deref(), Some("http://h/?a=b"));
+    assert_eq!(set.assignments[0].input.to_text().as_deref(), Some("http://h/?a=b"));
 }
 
 #[test]

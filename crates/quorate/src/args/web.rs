@@ -4,7 +4,7 @@ use super::workloads::role::{Address, parse_address};
 use clap::{Args, Subcommand};
 use std::path::PathBuf;
 
-#[derive(Subcommand, Debug)]
+#[derive(Subcommand, Clone, Debug)]
 pub(crate) enum WebCommand {
     /// Serve the web console and the HTTP API over HTTPS on every node, or change how
     ///
@@ -19,7 +19,7 @@ pub(crate) enum WebCommand {
     CaCertificate,
 }
 
-#[derive(Args, Debug)]
+#[derive(Args, Clone, Debug)]
 pub(crate) struct Enable {
     /// TCP port [default: 3346]
     #[arg(long, value_parser = clap::value_parser!(u16).range(1..))]

@@ -3,29 +3,43 @@
 use super::Session;
 use crate::args::access::{AccessCommand as Arguments, AccountName};
 use crate::exit_status::Failure;
+use crate::outcome::Outcome;
 use crate::render;
 use crate::view::{AccessEntryView, AccessTokenView};
 use client::{AccessChange, Reply, Rights};
+use jiff::Timestamp;
+use model::WallTime;
 
-pub(super) async fn run(session: &Session<'_>, command: Arguments) -> Result<(), Failure> {
+pub(super) async fn run(session: &Session<'_>, command: Arguments) -> Result<Outcome, Failure> {
     match command {
         Arguments::List => {
             let list = session.client.access_list().await?;
             let entries = list.iter().flat_map(|list| list.entries());
             let names = session.client.account_names().await?;
-            let views: Vec<AccessEntryView> = entries.map(|entry| AccessEntryView::new(entry, &names)).collect();
-            session.output.print_result(&views, |page| render::access_list(page, &views));
-            Ok(())
+            let expiry = session.client.token_expiry().await?;
+            let views =
+                Vec::from_iter(entries.map(|entry| AccessEntryView::new(entry, &names, expiry.get(&entry.sid))));
+            Ok(Outcome::new(views, |views, page| render::access_list(page, views)))
         }
         Arguments::Grant { account, rights } => {
             let rights = rights.rights();
             set(session, account, AccessChange::Allow(rights), |name| format!("Granted {rights} access to {name}"))
                 .await
         }
-        Arguments::Token { name, rights, certificate, bearer } => {
+        Arguments::Token { name, rights, certificate, bearer, expires } => {
             let unreadable = |error| Failure::io("Cannot read the certificate", &error);
             let certificate = certificate.map(std::fs::read).transpose().map_err(unreadable)?;
-            let token = session.client.create_access_token(&name, rights.rights(), certificate.as_deref()).await?;
+            let token = match expires {
+                Some(lifetime) => {
+                    let expires = Timestamp::now().checked_add(lifetime).unwrap_or(Timestamp::MAX);
+                    let expires = WallTime(expires.as_millisecond().unsigned_abs());
+                    session
+                        .client
+                        .create_expiring_token(&name, rights.rights(), certificate.as_deref(), expires)
+                        .await?
+                }
+                None => session.client.create_access_token(&name, rights.rights(), certificate.as_deref()).await?,
+            };
             let secret = token
                 .file
                 .lines()
@@ -38,10 +52,7 @@ pub(super) async fn run(session: &Session<'_>, command: Arguments) -> Result<(),
                 file: token.file,
                 bearer: secret,
             };
-            session
-                .output
-                .print_result(&view, |_| view.bearer.as_ref().filter(|_| bearer).unwrap_or(&view.file).clone());
-            Ok(())
+            Ok(Outcome::new(view, move |view, _| view.bearer.as_ref().filter(|_| bearer).unwrap_or(&view.file).clone()))
         }
         Arguments::Block { account } => {
             set(session, account, AccessChange::Deny(Rights::ALL), |name| format!("{name} is blocked")).await
@@ -57,10 +68,9 @@ async fn set(
     AccountName { account }: AccountName,
     change: AccessChange,
     sentence: impl FnOnce(&str) -> String,
-) -> Result<(), Failure> {
+) -> Result<Outcome, Failure> {
     let sid = session.client.account(&account).await?;
     let name = session.client.account_names().await?.of(&sid);
     session.client.set_account_access(&sid, change).await?;
-    session.report_done(Reply::Done, sentence(&name));
-    Ok(())
+    Ok(Outcome::done(Reply::Done, sentence(&name)))
 }

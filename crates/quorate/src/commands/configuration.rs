@@ -4,10 +4,11 @@
 //! applied as one transaction. If another change was made in the meantime, the transaction is refused and the target is
 //! recomputed.
 
-use super::Session;
+use super::{Session, new_id};
 use crate::args::configuration::{Apply, ChangeSelector, Diff, Export, History, Revert};
 use crate::exit_status::{Exit, Failure};
 use crate::input::text_file;
+use crate::outcome::Outcome;
 use crate::output::Output;
 use crate::render;
 use crate::shell;
@@ -19,7 +20,7 @@ use config_file::{
     DiffFormatter, ObjectDiff, PlannedCommand, Position, desired_config, difference, plan_steps, revert_change,
 };
 use model::GroupState;
-use model::{Guid, Hive, NodeId, fold};
+use model::{Hive, NodeId, fold};
 use os::Durability::Durable;
 use proto::command::types::{ResourceCommand, Transaction};
 use resource_schema::ocf::AgentName;
@@ -34,27 +35,26 @@ pub(super) fn print_schema(output: &Output) -> Result<(), Failure> {
     Ok(())
 }
 
-pub(super) async fn export(session: &Session<'_>, args: Export) -> Result<(), Failure> {
+pub(super) async fn export(session: &Session<'_>, args: Export) -> Result<Outcome, Failure> {
     let exported = config_file::export(&session.client.configuration().await?, &args.names)?;
     match args.file {
         Some(file) => {
             let written = os::file::replace(&file, exported.to_yaml().as_bytes(), 0o666, Durable);
             written.map_err(|error| Failure::io("Cannot write the configuration", &error))?;
-            session.report_done(Reply::Done, format!("Exported the configuration to {}", file.display()));
+            Ok(Outcome::done(Reply::Done, format!("Exported the configuration to {}", file.display())))
         }
-        None => session.output.print_result(&exported.to_json(), |_| exported.to_yaml()),
+        None => Ok(Outcome::new(exported.to_json(), move |_, _| exported.to_yaml())),
     }
-    Ok(())
 }
 
-pub(super) async fn apply(session: &Session<'_>, args: Apply) -> Result<(), Failure> {
+pub(super) async fn apply(session: &Session<'_>, args: Apply) -> Result<Outcome, Failure> {
     let file = args.file.or(args.filename).expect("only --schema does without");
     let source = Source::read(session, file, args.prune)?;
-    apply_source(session, &source, args.dry_run).await
+    apply_source(session, &source).await
 }
 
 /// Exit status 1 means that there are differences, so refusals exit with the usage status instead.
-pub(super) async fn diff(session: &Session<'_>, args: Diff) -> Result<(), Failure> {
+pub(super) async fn diff(session: &Session<'_>, args: Diff) -> Result<Outcome, Failure> {
     let found = async {
         let source = Source::read(session, args.file.or(args.filename).expect("one is required"), args.prune)?;
         let plan = source.plan(session).await?;
@@ -69,16 +69,16 @@ pub(super) async fn diff(session: &Session<'_>, args: Diff) -> Result<(), Failur
         Exit::Refused => Failure { exit: Exit::Usage, ..failure },
         _ => failure,
     })?;
-    session.output.print_result(&view, |_| render::changed_objects(&view.objects) + &render::configuration_page(&view));
-    match view.objects.is_empty() {
-        true => Ok(()),
-        false => {
-            Err(Failure { exit: Exit::CheckFailed, ..Failure::refused(Win32Code::ERROR_INVALID_STATE, view.message) })
-        }
-    }
+    let differs =
+        Failure { exit: Exit::CheckFailed, ..Failure::refused(Win32Code::ERROR_INVALID_STATE, &view.message) };
+    let failed_check = (!view.objects.is_empty()).then_some(differs);
+    let mut outcome =
+        Outcome::new(view, |view, _| render::changed_objects(&view.objects) + &render::configuration_page(view));
+    outcome.failed_check = failed_check;
+    Ok(outcome)
 }
 
-pub(super) async fn history(session: &Session<'_>, args: History) -> Result<(), Failure> {
+pub(super) async fn history(session: &Session<'_>, args: History) -> Result<Outcome, Failure> {
     let limit = if args.name.is_some() { 0 } else { args.limit };
     let changes = session.client.changes(0, limit).await?;
     let current = session.client.configuration().await?;
@@ -100,11 +100,10 @@ pub(super) async fn history(session: &Session<'_>, args: History) -> Result<(), 
     }
     let excess = if args.limit == 0 { 0 } else { views.len().saturating_sub(args.limit as usize) };
     views.drain(..excess);
-    session.output.print_result(&views, |page| render::history_page(page, &views));
-    Ok(())
+    Ok(Outcome::new(views, |views, page| render::history_page(page, views)))
 }
 
-pub(super) async fn revert(session: &Session<'_>, args: Revert) -> Result<(), Failure> {
+pub(super) async fn revert(session: &Session<'_>, args: Revert) -> Result<Outcome, Failure> {
     let number = match args.change {
         ChangeSelector::Number(number) => number,
         ChangeSelector::Last => latest_change(session).await?.ok_or_else(|| {
@@ -114,10 +113,10 @@ pub(super) async fn revert(session: &Session<'_>, args: Revert) -> Result<(), Fa
     };
     let source = Source::Change(number);
     if session.global.reason.is_some() {
-        return apply_source(session, &source, args.dry_run).await;
+        return apply_source(session, &source).await;
     }
     let client = session.client.clone().with_reason(&format!("reverts change {number}"));
-    apply_source(&Session { client, output: session.output, global: session.global }, &source, args.dry_run).await
+    apply_source(&Session { client, output: session.output, global: session.global }, &source).await
 }
 
 /// Returns the number of the last change that `history` shows.
@@ -223,6 +222,15 @@ impl Source {
             refusal.message = format!("{}, line {}: {}", display_name(name), position.line, refusal.message);
         }
         // The step's own suggestion assumes that the earlier steps were applied, so replace it.
+        // A revert never stops anything.
+        if let (Source::Change(_), Some(Command::Resource(ResourceCommand::Delete { .. }))) =
+            (self, step.map(|it| &it.command))
+            && refusal.code == Win32Code::ERROR_RESOURCE_ONLINE
+            && let Some(group) = plan.changes.iter().find(|it| it.kind == "group" && it.fate == client::Fate::Deleted)
+            && plan.changes.iter().filter(|it| it.kind == "group").count() == 1
+        {
+            refusal.next = shell::quorate(&["role", "delete", &group.name, "--force"]);
+        }
         if let Source::File { name, .. } = self
             && INVALID_FILE_CODES.contains(&refusal.code)
         {
@@ -240,11 +248,8 @@ fn display_name(file: &Path) -> String {
     if file == Path::new("-") { "standard input".to_owned() } else { file.display().to_string() }
 }
 
-fn new_id() -> Guid {
-    Guid(uuid::Uuid::new_v4().into_bytes())
-}
-
-async fn apply_source(session: &Session<'_>, source: &Source, dry_run: bool) -> Result<(), Failure> {
+async fn apply_source(session: &Session<'_>, source: &Source) -> Result<Outcome, Failure> {
+    let dry_run = session.global.dry_run;
     let mut printed: Option<Vec<ObjectDiff>> = None;
     // With `--if-unchanged`, another attempt needs another plan.
     let attempts_max = if session.global.only_at.is_some() { 1 } else { ATTEMPTS_MAX };
@@ -254,8 +259,7 @@ async fn apply_source(session: &Session<'_>, source: &Source, dry_run: bool) -> 
         if plan.changes.is_empty() {
             let view =
                 ConfigurationView::new(format!("No changes: {}", source.describe_no_difference()), &[], plan.unpruned);
-            session.output.print_result(&view, |_| render::configuration_page(&view));
-            return Ok(());
+            return Ok(Outcome::new(view, |view, _| render::configuration_page(view)));
         }
         if printed.as_ref() != Some(&plan.changes) && !session.output.is_json() {
             if printed.is_some() {
@@ -287,8 +291,9 @@ async fn apply_source(session: &Session<'_>, source: &Source, dry_run: bool) -> 
                 set_group_states(session, &plan.group_states).await.map_err(Failure::after_changes)?;
                 view.offline_groups = new_offline_groups(session, &plan).await?;
                 view.to_restart = done.change.map(|change| change.to_restart).unwrap_or_default();
-                session.output.print_result(&view, |_| render::configuration_page(&view));
-                return Ok(());
+                let mut outcome = Outcome::new(view, |view, _| render::configuration_page(view));
+                outcome.is_pending = done.reply == Reply::Pending;
+                return Ok(outcome);
             }
             Err(refusal) if refusal.code == Win32Code::ERROR_REVISION_MISMATCH && attempts < attempts_max => {}
             Err(refusal) => return Err(source.explain_refusal(session, &plan, refusal)),
@@ -388,7 +393,7 @@ async fn check_transaction(
     source: &Source,
     plan: &ApplyPlan,
     steps: Vec<Command>,
-) -> Result<(), Failure> {
+) -> Result<Outcome, Failure> {
     let is_agent = |step: &PlannedCommand| match &step.command {
         Command::Resource(ResourceCommand::Create { type_name, .. }) => AgentName::is_agent_type(type_name),
         _ => false,
@@ -407,6 +412,5 @@ async fn check_transaction(
         &plan.changes,
         plan.unpruned,
     );
-    session.output.print_result(&view, |_| render::configuration_page(&view));
-    Ok(())
+    Ok(Outcome::new(view, |view, _| render::configuration_page(view)))
 }

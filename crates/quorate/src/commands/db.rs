@@ -4,24 +4,23 @@ use super::{Session, db_batch};
 use crate::args::db::DbCommand as Arguments;
 use crate::exit_status::Failure;
 use crate::input::property_value;
+use crate::outcome::Outcome;
 use crate::render;
 use crate::view::{KeyView, TreeView, ValueView};
 use client::BatchStep;
 use model::Value;
 
-pub(super) async fn run(session: &Session<'_>, command: Arguments) -> Result<(), Failure> {
+pub(super) async fn run(session: &Session<'_>, command: Arguments) -> Result<Outcome, Failure> {
     let client = &session.client;
     match command {
         Arguments::Get { path, name: Some(name) } => {
             let value = session.client.value(&path, &name).await?;
             let view = ValueView::new(name, &value);
-            session.output.print_result(&view, |_| render::value_page(&view));
-            Ok(())
+            Ok(Outcome::new(view, |view, _| render::value_page(view)))
         }
         Arguments::Get { path, name: None } | Arguments::List { path } => {
             let view = key_view(session.client.key(&path).await?);
-            session.output.print_result(&view, |page| render::key_page(page, &view));
-            Ok(())
+            Ok(Outcome::new(view, |view, page| render::key_page(page, view)))
         }
         Arguments::Set { path, name, value, value_type } => {
             let (Some(name), Some(value)) = (name, value) else {
@@ -29,7 +28,7 @@ pub(super) async fn run(session: &Session<'_>, command: Arguments) -> Result<(),
                     .apply_change(client.create_key(&path), format!("The key {} exists", display_path(&path)))
                     .await;
             };
-            let value = property_value::parse(&name, value_type.syntax(), &[&value])?;
+            let value = property_value::parse(&name, value_type.syntax(), &value)?;
             let sentence = format!("Set {name} of {}", display_path(&path));
             session.apply_change(client.batch("", set_value_steps(path, name, value)), sentence).await
         }
@@ -45,8 +44,7 @@ pub(super) async fn run(session: &Session<'_>, command: Arguments) -> Result<(),
             let name = if path.is_empty() { "Cluster".to_owned() } else { path.clone() };
             let depth = u32::try_from(depth).unwrap_or(u32::MAX);
             let view = tree(name, session.client.key_tree(&path, depth).await?);
-            session.output.print_result(&view, |page| render::tree_page(page, &view));
-            Ok(())
+            Ok(Outcome::new(view, |view, page| render::tree_page(page, view)))
         }
         Arguments::Batch { file, root } => {
             let steps = db_batch::read(&file)?;

@@ -77,8 +77,8 @@ fn value(named: &NamedValue) -> Result<Value, Failure> {
     let syntax = property_value::syntax_of(&named.type_name)
         .ok_or_else(|| invalid("has an unknown type; use SZ, EXPAND_SZ, MULTI_SZ, DWORD, QWORD or BINARY"))?;
     match &named.value {
-        Json::String(text) => property_value::parse(&named.name, syntax, &[text]),
-        Json::Number(number) => property_value::parse(&named.name, syntax, &[&number.to_string()]),
+        Json::String(text) => property_value::parse(&named.name, syntax, text),
+        Json::Number(number) => property_value::parse(&named.name, syntax, &number.to_string()),
         Json::Array(items) if syntax == model::property::Syntax::MultiSz => {
             let texts: Option<Vec<String>> = items.iter().map(|item| item.as_str().map(str::to_owned)).collect();
             Ok(Value::MultiSz(texts.ok_or_else(|| invalid("is a list with an item that is not a string"))?))

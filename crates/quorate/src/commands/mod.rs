@@ -24,14 +24,15 @@ use crate::args::monitoring::events::Events;
 use crate::args::topology::network::NetworkCommand;
 use crate::args::topology::node::NodeCommand;
 use crate::args::topology::quorum::QuorumCommand;
+use crate::args::workloads::role::RoleCommand;
 use crate::args::{Command, Global};
 use crate::connection;
 use crate::exit_status::Failure;
+use crate::outcome::Outcome;
 use crate::output::Output;
 use crate::render;
-use crate::view::DoneView;
 use client::{Client, Refusal, Reply};
-use model::Win32Code;
+use model::{Guid, Win32Code};
 pub(crate) use plan::PlanSlot;
 
 /// Context of one command: the connection to the cluster, the output and the global options.
@@ -41,20 +42,20 @@ pub(crate) struct Session<'a> {
     pub(crate) global: &'a Global,
 }
 
-pub(crate) fn run(command: Command, global: &Global, output: &Output) -> Result<(), Failure> {
+pub(crate) fn run(command: Command, global: &Global, output: &Output) -> Result<Outcome, Failure> {
     plan::check_plannable(&command, global)?;
     if let Some(token) = &global.if_unchanged {
-        return plan::run_unchanged(token, global, output);
+        return plan::run_unchanged(&command, token, global, output);
     }
     if let Some(result) = run_without_session(&command, global, output) {
-        return result;
+        return result.map(|()| Outcome::default());
     }
     let runtime = tokio::runtime::Builder::new_current_thread()
         .enable_all()
         .build()
         .map_err(|error| Failure::io("Cannot start the async runtime", &error))?;
     let default_next = default_next_command(&command);
-    let result: Result<(), Failure> = runtime.block_on(async {
+    let result: Result<Outcome, Failure> = runtime.block_on(async {
         let planner = plan::Planner::new(global, output, connection::open(global, output).await?);
         let client = planner.client();
         let (global, output) = planner.command_context();
@@ -62,7 +63,7 @@ pub(crate) fn run(command: Command, global: &Global, output: &Output) -> Result<
         session.warn_if_stale(&command).await;
         let result = tokio::select! {
             result = Box::pin(dispatch(&session, command)) => result,
-            () = output.closed() => Ok(()),
+            () = output.closed() => Ok(Outcome::default()),
         };
         let result = planner.report_plan(&session.client, result).await;
         result.map_err(|failure| failure.in_view_of_changes(&session.client))
@@ -70,7 +71,7 @@ pub(crate) fn run(command: Command, global: &Global, output: &Output) -> Result<
     result.map_err(|failure| if failure.refusal.next.is_empty() { failure.next(default_next) } else { failure })
 }
 
-async fn dispatch(session: &Session<'_>, command: Command) -> Result<(), Failure> {
+async fn dispatch(session: &Session<'_>, command: Command) -> Result<Outcome, Failure> {
     match command {
         Command::Cluster(command) => topology::cluster::run(session, command).await,
         Command::Node(command) => topology::node::run(session, command).await,
@@ -145,7 +146,8 @@ fn default_next_command(command: &Command) -> &'static str {
         Command::Resource(_) | Command::Domain(_) => "quorate resource list",
         Command::ResourceType(_) => "quorate resource-type list",
         Command::Node(_) => "quorate node list",
-        Command::Role(_) => "quorate role create --help",
+        Command::Role(RoleCommand::Create(_)) => "quorate role create --help",
+        Command::Role(_) => "quorate role list",
         Command::Affinity(_) => "quorate affinity list",
         Command::FaultDomain(_) => "quorate fault-domain list",
         Command::Network(NetworkCommand::Interface(_)) => "quorate network interface list",
@@ -170,6 +172,15 @@ fn default_next_command(command: &Command) -> &'static str {
         Command::Diff(_) => "quorate diff --help",
         _ => "quorate status",
     }
+}
+
+fn new_id() -> Guid {
+    Guid(uuid::Uuid::new_v4().into_bytes())
+}
+
+pub(crate) fn level_too_low(what: &str, level: u32) -> Failure {
+    let message = format!("{what} needs functional level {level}");
+    Failure::refused(Win32Code::ERROR_NOT_SUPPORTED, message).next("quorate cluster upgrade --check")
 }
 
 /// Result of a request that changes something. Most return `()`, which means that the change is complete.
@@ -216,25 +227,7 @@ impl Session<'_> {
         &self,
         change: impl Future<Output = Result<A, Refusal>>,
         sentence: impl Into<String>,
-    ) -> Result<(), Failure> {
-        let response = change.await?;
-        self.report_done(response.into_reply(), sentence);
-        Ok(())
-    }
-
-    /// Reports that a change is complete or in progress. `sentence` describes the change, and `reply` says how far it
-    /// has got.
-    pub(crate) fn report_done(&self, reply: Reply, sentence: impl Into<String>) {
-        let sentence = sentence.into();
-        let (code, message) = match reply {
-            Reply::Done => (Win32Code::ERROR_SUCCESS, sentence),
-            Reply::Pending => (Win32Code::ERROR_IO_PENDING, sentence),
-            Reply::Stored => {
-                let message = format!("{sentence}; restart the resource for it to take effect");
-                (Win32Code::ERROR_RESOURCE_PROPERTIES_STORED, message)
-            }
-        };
-        let view = DoneView::new(code, message);
-        self.output.print_result(&view, |_| render::printable(&view.message).into_owned());
+    ) -> Result<Outcome, Failure> {
+        Ok(Outcome::done(change.await?.into_reply(), sentence))
     }
 }

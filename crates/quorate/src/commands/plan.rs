@@ -11,13 +11,13 @@ use crate::args::topology::node::NodeCommand;
 use crate::args::topology::quorum::QuorumCommand;
 use crate::args::workloads::resource::ResourceCommand;
 use crate::args::workloads::resource_type::ResourceTypeCommand;
-use crate::args::{Cli, Command, Global};
+use crate::args::{Command, Global};
 use crate::exit_status::Failure;
+use crate::outcome::Outcome;
 use crate::output::Output;
 use crate::render;
 use crate::shell;
 use crate::view::{ChangedObjectView, LossView, PlanView};
-use clap::Parser;
 use client::{Client, Fate};
 use config_file::{DiffFormatter, ObjectDiff};
 use model::Win32Code;
@@ -35,7 +35,6 @@ pub(crate) type PlanSlot = Rc<RefCell<Option<client::PlanView>>>;
 /// Adapts the options, output and client of a command for `--plan` and `--if-unchanged`.
 pub(super) struct Planner<'a> {
     user_options: &'a Global,
-    user_output: &'a Output,
     /// Sees the cluster without the planned changes.
     actual: Client,
     global: Global,
@@ -43,12 +42,12 @@ pub(super) struct Planner<'a> {
 }
 
 impl<'a> Planner<'a> {
-    pub(super) fn new(user_options: &'a Global, user_output: &'a Output, actual: Client) -> Planner<'a> {
+    pub(super) fn new(user_options: &'a Global, user_output: &Output, actual: Client) -> Planner<'a> {
         // A plan already shows the settled state, so there is nothing to wait for.
         let global = Global { no_wait: user_options.no_wait || user_options.plan, ..user_options.clone() };
         // The results of the command would not be true yet, but its warnings belong to the plan.
-        let output = if user_options.plan { Output::captured().0 } else { user_output.clone() };
-        Planner { user_options, user_output, actual, global, output }
+        let output = if user_options.plan { Output::collecting() } else { user_output.clone() };
+        Planner { user_options, actual, global, output }
     }
 
     pub(super) fn client(&self) -> Client {
@@ -64,22 +63,25 @@ impl<'a> Planner<'a> {
     }
 
     /// Called after the command. With `--plan`, reports what the command would have done.
-    pub(super) async fn report_plan(&self, client: &Client, result: Result<(), Failure>) -> Result<(), Failure> {
+    pub(super) async fn report_plan(
+        &self,
+        client: &Client,
+        result: Result<Outcome, Failure>,
+    ) -> Result<Outcome, Failure> {
         if !self.user_options.plan {
             return result;
         }
-        result?;
+        drop(result?);
         let plan = client.plan().await?;
         if let Some(slot) = &self.user_options.keep_plan {
             *slot.borrow_mut() = Some(plan);
-            return Ok(());
+            return Ok(Outcome::default());
         }
         let token = format!("{}-{}", plan.next_event, plan.fingerprint);
         let mut view = PlanView::new(plan, &client.account_names().await?)
             .with_command(command_with_token(&self.user_options.typed, &token), token);
         (view.changes, view.notes) = (planned_changes(client, &self.actual).await?, self.output.take_notes());
-        self.user_output.print_result(&view, |page| render::plan_page(page, &view));
-        Ok(())
+        Ok(Outcome::new(view, |view, page| render::plan_page(page, view)))
     }
 }
 
@@ -119,7 +121,8 @@ fn merge_values(earlier: &mut ObjectDiff, later: ObjectDiff) {
 
 /// Returns the original command line, changed to execute the plan.
 fn command_with_token(typed: &[String], token: &str) -> String {
-    let mut words: Vec<&str> = typed.iter().map(String::as_str).filter(|word| *word != "--plan").collect();
+    let mut words: Vec<&str> =
+        typed.iter().map(String::as_str).filter(|word| !["--plan", "--dry-run"].contains(word)).collect();
     let end_of_options = words.iter().position(|word| *word == "--").unwrap_or(words.len());
     words.splice(end_of_options..end_of_options, ["--if-unchanged", token]);
     shell::quorate(&words)
@@ -157,6 +160,7 @@ pub(crate) fn can_be_planned(command: &Command) -> bool {
             ClusterCommand::Set { .. }
             | ClusterCommand::Maintenance { .. }
             | ClusterCommand::Watchdog { .. }
+            | ClusterCommand::Restore { .. }
             | ClusterCommand::Update(_),
         ) => true,
         Command::Access(command) => !matches!(command, AccessCommand::Token { .. }),
@@ -179,7 +183,12 @@ pub(crate) fn can_be_planned(command: &Command) -> bool {
 }
 
 /// Executes the command if it would still do what was planned. Otherwise refuses with ERROR_REVISION_MISMATCH.
-pub(super) fn run_unchanged(token: &str, global: &Global, output: &Output) -> Result<(), Failure> {
+pub(super) fn run_unchanged(
+    command: &Command,
+    token: &str,
+    global: &Global,
+    output: &Output,
+) -> Result<Outcome, Failure> {
     let Some((_, fingerprint)) = token.split_once('-') else {
         let message = format!("{token:?} is not a token printed by `--plan`");
         return Err(Failure::usage(message).next("quorate plan --help"));
@@ -187,12 +196,12 @@ pub(super) fn run_unchanged(token: &str, global: &Global, output: &Output) -> Re
     for _ in 0..ATTEMPTS_MAX {
         let slot = PlanSlot::default();
         let planning = Global { plan: true, if_unchanged: None, keep_plan: Some(Rc::clone(&slot)), ..global.clone() };
-        super::run(reparse_command(global)?, &planning, &output.muted())?;
+        drop(super::run(command.clone(), &planning, &output.muted())?);
         let Some(plan) = slot.take().filter(|plan| plan.fingerprint == fingerprint) else {
             return Err(plan_changed_error());
         };
         let executing = Global { if_unchanged: None, only_at: Some(plan.next_event), ..global.clone() };
-        match super::run(reparse_command(global)?, &executing, output) {
+        match super::run(command.clone(), &executing, output) {
             // Something happened in between, but it may be irrelevant. Plan again.
             Err(failure) if failure.refusal.code == Win32Code::ERROR_REVISION_MISMATCH => {}
             result => return result,
@@ -201,24 +210,18 @@ pub(super) fn run_unchanged(token: &str, global: &Global, output: &Output) -> Re
     Err(plan_changed_error())
 }
 
-fn reparse_command(global: &Global) -> Result<Command, Failure> {
-    let line = std::iter::once("quorate").chain(global.typed.iter().map(String::as_str));
-    Cli::try_parse_from(line).map(|cli| cli.command).map_err(|error| Failure::usage(error.to_string()))
-}
-
 fn plan_changed_error() -> Failure {
     let message =
         "The effect of this command no longer matches the plan, so nothing was changed; review it again with `--plan`";
     Failure::refused(Win32Code::ERROR_REVISION_MISMATCH, message).next("quorate events")
 }
 
-pub(super) async fn run(session: &Session<'_>, command: PlanCommand) -> Result<(), Failure> {
+pub(super) async fn run(session: &Session<'_>, command: PlanCommand) -> Result<Outcome, Failure> {
     let client = session.client.clone().planning();
     match command {
         PlanCommand::NodeLoss { nodes } if nodes.is_empty() => {
             let views: Vec<LossView> = client.losses().await?.into_iter().map(LossView::from).collect();
-            session.output.print_result(&views, |page| render::losses_page(page, &views));
-            return Ok(());
+            return Ok(Outcome::new(views, |views, page| render::losses_page(page, views)));
         }
         PlanCommand::NodeLoss { nodes } => client.suppose_loss(&nodes).await?,
         PlanCommand::Drain { nodes } => {
@@ -233,6 +236,5 @@ pub(super) async fn run(session: &Session<'_>, command: PlanCommand) -> Result<(
         }
     }
     let view = PlanView::new(client.plan().await?, &client.account_names().await?);
-    session.output.print_result(&view, |page| render::plan_page(page, &view));
-    Ok(())
+    Ok(Outcome::new(view, |view, page| render::plan_page(page, view)))
 }

@@ -1,55 +1,55 @@
 //! Implements the `set` and `properties` subcommands for all kinds of object.
 
 use super::Session;
-use crate::args::properties::{Assignment, Properties, Set, ValueType};
+use crate::args::properties::{Properties, Set, ValueType};
 use crate::args::property_help;
 use crate::exit_status::Failure;
 use crate::input::property_value;
+use crate::outcome::Outcome;
 use crate::render;
 use crate::view::{DecodedProperty, PropertyView};
-use client::{Object, Reply};
+use client::{Client, Command, Object};
 use model::fold;
+use model::property::input::{Assignment, Input};
 use model::property::{self, Property, Syntax};
-use model::{Win32Code, near_name};
-use proto::command::types::{PropertyChange, PropertyScope};
+use model::{ObjectKind, Win32Code, near_name};
+use proto::command::types::{PropertyChange, PropertyScope, ResourceCommand};
+use resource_schema::BuiltInType;
+use resource_schema::ocf::AgentName;
 
 fn scope_of(private: bool) -> PropertyScope {
     if private { PropertyScope::Private } else { PropertyScope::Common }
 }
 
-pub(super) async fn list(session: &Session<'_>, object: Object<'_>, which: Properties) -> Result<(), Failure> {
+pub(super) async fn list(session: &Session<'_>, object: Object<'_>, which: Properties) -> Result<Outcome, Failure> {
     let listed = session.client.properties(object, scope_of(which.private)).await?;
     let views: Vec<PropertyView> = listed.into_iter().map(|property| DecodedProperty::new(property).into()).collect();
-    session.output.print_result(&views, |page| render::property_list(page, &views));
-    Ok(())
+    Ok(Outcome::new(views, |views, page| render::property_list(page, views)))
 }
 
 /// Applies the assignments in `set`. `label` names the object in the confirmation message.
-pub(super) async fn set(session: &Session<'_>, object: Object<'_>, set: &Set, label: &str) -> Result<(), Failure> {
+pub(super) async fn set(session: &Session<'_>, object: Object<'_>, set: &Set, label: &str) -> Result<Outcome, Failure> {
     let parts = scoped_changes(session, object, set).await?;
     apply_changes(session, object, parts, confirmation(set, label)).await
 }
 
-/// Applies the changes. If there are both common and private ones, first checks that both will be accepted.
+/// Applies the common and the private changes together.
 pub(super) async fn apply_changes(
     session: &Session<'_>,
     object: Object<'_>,
     parts: ScopedChanges,
     message: String,
-) -> Result<(), Failure> {
-    if parts.len() > 1 {
-        for (scope, changes) in &parts {
-            session.client.check_properties(object, *scope, changes.clone()).await?;
-        }
+) -> Result<Outcome, Failure> {
+    let steps = commands(object, parts);
+    // Level 1 has no transactions.
+    for step in steps.iter().skip(1) {
+        session.client.check(step).await?;
     }
-    let mut reply = Reply::Done;
-    for (scope, changes) in parts {
-        if session.client.set_properties(object, scope, changes).await? == Reply::Stored {
-            reply = Reply::Stored;
-        }
-    }
-    session.report_done(reply, message);
-    Ok(())
+    session.apply_change(session.client.execute_all(steps), message).await
+}
+
+pub(super) fn commands(object: Object<'_>, parts: ScopedChanges) -> Vec<Command> {
+    parts.into_iter().map(|(scope, changes)| object.set_properties_command(scope, changes)).collect()
 }
 
 /// Changes grouped by scope, since common and private properties are set by separate commands.
@@ -62,34 +62,57 @@ pub(super) async fn scoped_changes(
     object: Object<'_>,
     set: &Set,
 ) -> Result<ScopedChanges, Failure> {
-    let common = property::table(object.kind());
-    // A resource's common `Name` is read-only, but a Network Name's private `Name` is writable.
-    let is_common = |name: &str| {
-        let can_be_set = |row: &Property| row.access != property::Access::ReadOnly;
-        !set.private && property::find(common, name).is_some_and(can_be_set)
+    let needs_private = set.assignments.iter().any(|assignment| !is_common(object.kind(), set, &assignment.name));
+    let private =
+        if needs_private { private_properties(&session.client, object).await? } else { PrivateProperties::default() };
+    resolve(session, object.kind(), set, &private)
+}
+
+/// Like [`scoped_changes`], for the resource that `create` will create.
+pub(super) async fn initial_changes(
+    session: &Session<'_>,
+    create: &ResourceCommand,
+    assignments: Vec<Assignment>,
+) -> Result<ScopedChanges, Failure> {
+    let ResourceCommand::Create { id, type_name, .. } = create else { unreachable!("the caller creates a resource") };
+    let private = match resource_schema::implementation(type_name) {
+        _ if assignments.is_empty() => return Ok(Vec::new()),
+        // The cluster learns the parameters of an agent with its first resource.
+        _ if AgentName::is_agent_type(type_name) => {
+            let trial = session.client.clone().planning();
+            trial.execute(&Command::Resource(create.clone())).await?;
+            private_properties(&trial, Object::Resource(&id.to_string())).await?
+        }
+        built_in => PrivateProperties::default().of_type(built_in),
     };
-    let needs_private = set.assignments.iter().any(|assignment| !is_common(&assignment.name));
-    let private = if needs_private { private_properties(session, object).await? } else { PrivateProperties::default() };
+    resolve(session, ObjectKind::Resource, &Set::of(assignments), &private)
+}
+
+/// A resource's common `Name` is read-only, but a Network Name's private `Name` is writable.
+fn is_common(kind: ObjectKind, set: &Set, name: &str) -> bool {
+    !set.private
+        && property::find(property::table(kind), name).is_some_and(|row| row.access != property::Access::ReadOnly)
+}
+
+fn resolve(
+    session: &Session<'_>,
+    kind: ObjectKind,
+    set: &Set,
+    private: &PrivateProperties,
+) -> Result<ScopedChanges, Failure> {
+    let common = property::table(kind);
     let similar_common = |name: &str| near_name(name, common.iter().map(|row| row.name));
     let is_private = |name: &str| {
         set.private || private.syntax_of(name).is_some() || (private.accepts_any && similar_common(name).is_none())
     };
     let mut parts: ScopedChanges = Vec::new();
-    let mut seen: Vec<&str> = Vec::new();
-    for assignment in &set.assignments {
-        let name = assignment.name.as_str();
-        if seen.iter().any(|other| fold::equals(other, name)) {
-            continue;
-        }
-        seen.push(name);
-        if !is_common(name)
-            && !is_private(name)
-            && let Some(near) = private.similar_name(name)
-        {
-            return Err(unknown_property_error(object, name, near));
+    for (name, inputs) in Assignment::by_name(&set.assignments) {
+        let is_common = is_common(kind, set, name);
+        if let Some(near) = private.similar_name(name).filter(|_| !is_common && !is_private(name)) {
+            return Err(unknown_property_error(kind, name, near));
         }
         // An unknown property is sent as a common one, and the cluster refuses it.
-        let scope = scope_of(is_private(name) && !is_common(name));
+        let scope = scope_of(is_private(name) && !is_common);
         let row = match scope {
             PropertyScope::Common => property::find(common, name),
             PropertyScope::Private => private.row_of(name),
@@ -98,18 +121,17 @@ pub(super) async fn scoped_changes(
             PropertyScope::Common => row.map(|row| row.syntax),
             PropertyScope::Private => {
                 let syntax = private.syntax_of(name).or(set.syntax.map(ValueType::syntax));
-                let syntax =
-                    syntax.or_else(|| (private.accepts_any && assignment.is_number()).then_some(Syntax::Dword));
-                if syntax.is_none() && private.is_exhaustive && !set.reset {
+                let syntax = syntax.or_else(|| private.accepts_any.then(|| apparent_syntax(inputs[0])));
+                if syntax.is_none() && private.is_exhaustive && !set.reset && *inputs[0] != Input::Default {
                     warn_unknown(session, name, private.similar_name(name));
                 }
                 syntax
             }
         };
-        if let Some(expected) = private.expected_instead(assignment) {
+        if let Some(expected) = private.expected_instead(name, inputs[0]) {
             session.output.warn(&format!("{name} is usually {expected}; the agent gets the value as it is"));
         }
-        let change = change(assignment, set, syntax.unwrap_or(Syntax::Sz), row)?;
+        let change = change(name, &inputs, set, syntax.unwrap_or(Syntax::Sz), row)?;
         match parts.iter_mut().find(|(other, _)| *other == scope) {
             Some((_, scoped_changes)) => scoped_changes.push(change),
             None => parts.push((scope, vec![change])),
@@ -118,8 +140,16 @@ pub(super) async fn scoped_changes(
     Ok(parts)
 }
 
-fn unknown_property_error(object: Object<'_>, name: &str, near: &str) -> Failure {
-    let kind = object.kind();
+/// Only what is unambiguously a 32-bit number becomes one: `7000`, but not `007` or `7 Main Street`.
+fn apparent_syntax(input: &Input) -> Syntax {
+    match input {
+        Input::Text(text) if text.parse::<u32>().is_ok_and(|number| number.to_string() == *text) => Syntax::Dword,
+        Input::List(_) => Syntax::MultiSz,
+        _ => Syntax::Sz,
+    }
+}
+
+fn unknown_property_error(kind: ObjectKind, name: &str, near: &str) -> Failure {
     let message = format!("No {} has a property {name:?}; did you mean {near}?", kind.name());
     let next = format!("quorate {} set --help", property_help::noun(kind));
     Failure::refused(Win32Code::ERROR_INVALID_PARAMETER, message).next(next)
@@ -135,33 +165,23 @@ fn warn_unknown(session: &Session<'_>, name: &str, near: Option<&str>) {
 
 /// Builds one change. `row` is the property's table entry, which is used only if it has the given syntax.
 fn change(
-    assignment: &Assignment,
+    name: &str,
+    inputs: &[&Input],
     set: &Set,
     syntax: Syntax,
-    row: Option<&'static Property>,
+    row: Option<&Property>,
 ) -> Result<PropertyChange, Failure> {
-    let name = &assignment.name;
-    let mut texts = Vec::new();
-    for same in set.assignments.iter().filter(|other| fold::equals(&other.name, name)) {
-        match (&same.text, set.reset) {
-            (None, true) => {}
-            (Some(text), true) if text.is_empty() => {}
-            (Some(_), true) => {
-                return Err(Failure::usage(format!("--reset restores the default of {name}, so it takes no value")));
-            }
-            (Some(text), false) => texts.push(text.as_str()),
-            (None, false) => {
-                let message = format!("{name} needs a value: {name}=VALUE, or --reset for its default");
-                return Err(Failure::usage(message));
-            }
+    let has_value = inputs.iter().any(|input| input.to_text().is_some_and(|text| !text.is_empty()));
+    let value = match inputs.contains(&&Input::Default) {
+        _ if set.reset && has_value => {
+            return Err(Failure::usage(format!("--reset restores the default of {name}, so it takes no value")));
         }
-    }
-    let value = match row.filter(|row| row.syntax == syntax) {
         _ if set.reset => None,
-        Some(row) => Some(property_value::parse_known(row, &texts)?),
-        None => Some(property_value::parse(name, syntax, &texts)?),
+        true if set.resets_without_value => None,
+        true => return Err(Failure::usage(format!("{name} needs a value: {name}=VALUE, or --reset for its default"))),
+        false => Some(property_value::parse_inputs(name, syntax, row, inputs)?),
     };
-    Ok(PropertyChange { name: name.clone(), value })
+    Ok(PropertyChange { name: name.into(), value })
 }
 
 /// The private properties that are set on an object or defined by its type, with their value types.
@@ -179,9 +199,18 @@ struct PrivateProperties {
 }
 
 impl PrivateProperties {
-    fn expected_instead(&self, assignment: &Assignment) -> Option<&'static str> {
-        let (_, range) = self.ranges.iter().find(|(name, _)| fold::equals(name, &assignment.name))?;
-        resource_schema::ocf::value_types::expected_instead(range.split(',').next()?, assignment.text.as_ref()?)
+    /// Adds what the resource's type defines. `None` stands for a library.
+    fn of_type(mut self, built_in: Option<&'static BuiltInType>) -> PrivateProperties {
+        self.accepts_any = built_in.is_none();
+        self.is_exhaustive = built_in.is_some();
+        self.rows = built_in.into_iter().flat_map(BuiltInType::properties).collect();
+        self.known.extend(self.rows.iter().map(|row| (row.name.to_owned(), row.syntax)));
+        self
+    }
+
+    fn expected_instead(&self, name: &str, input: &Input) -> Option<&'static str> {
+        let (_, range) = self.ranges.iter().find(|(known, _)| fold::equals(known, name))?;
+        resource_schema::ocf::value_types::expected_instead(range.split(',').next()?, &input.to_text()?)
     }
 
     fn syntax_of(&self, name: &str) -> Option<Syntax> {
@@ -197,57 +226,42 @@ impl PrivateProperties {
     }
 }
 
-async fn private_properties(session: &Session<'_>, object: Object<'_>) -> Result<PrivateProperties, Failure> {
-    let listed = session.client.properties(object, PropertyScope::Private).await?.into_iter();
+async fn private_properties(client: &Client, object: Object<'_>) -> Result<PrivateProperties, Failure> {
+    let listed = client.properties(object, PropertyScope::Private).await?.into_iter();
     let syntax_of =
         |property: client::PropertyView| Some((property.name, property_value::syntax_of(&property.syntax)?));
     let ranges = listed.clone().map(|property| (property.name, property.range)).collect();
-    let mut private =
+    let private =
         PrivateProperties { known: listed.filter_map(syntax_of).collect(), ranges, ..PrivateProperties::default() };
     let Object::Resource(resource) = object else { return Ok(private) };
-    let Some(built_in) = resource_schema::implementation(&session.client.resource(resource).await?.type_name) else {
-        private.accepts_any = true;
-        return Ok(private);
-    };
-    private.is_exhaustive = true;
-    private.rows = built_in.properties().collect();
-    for row in built_in.optional {
-        if private.syntax_of(row.name).is_none() {
-            private.known.push((row.name.to_owned(), row.syntax));
-        }
-    }
-    Ok(private)
+    Ok(private.of_type(resource_schema::implementation(&client.resource(resource).await?.type_name)))
 }
 
 /// Returns the confirmation message, such as `Set Description, Priority of group Web`.
 pub(super) fn confirmation(set: &Set, object: &str) -> String {
-    let mut names: Vec<&str> = Vec::new();
-    for assignment in &set.assignments {
-        if !names.iter().any(|name| fold::equals(name, &assignment.name)) {
-            names.push(&assignment.name);
-        }
-    }
-    let verb = if set.reset { "Reset" } else { "Set" };
+    let names = Vec::from_iter(Assignment::by_name(&set.assignments).into_iter().map(|(name, _)| name));
+    let verb = if set.reset || set.assignments.iter().all(|it| it.input == Input::Default) { "Reset" } else { "Set" };
     format!("{verb} {} of {object}", names.join(", "))
 }
 
 #[cfg(test)]
 mod tests {
     use super::*;
-    use model::{ObjectKind, Value};
+    use model::Value;
 
     fn set(assignments: &[(&str, Option<&str>)], reset: bool) -> Set {
         let assignments = assignments
             .iter()
-            .map(|(name, text)| Assignment { name: (*name).to_owned(), text: text.map(str::to_owned) })
+            .map(|(name, text)| Assignment::new(name, text.map_or(Input::Default, |text| Input::Text(text.into()))))
             .collect();
-        Set { assignments, private: false, reset, syntax: None }
+        Set { reset, ..Set::of(assignments) }
     }
 
     fn value(set: &Set) -> Result<Option<Value>, Failure> {
         let row =
             property::find(property::table(ObjectKind::Group), &set.assignments[0].name).expect("it is in the table");
-        change(&set.assignments[0], set, row.syntax, Some(row)).map(|change| change.value)
+        change(row.name, &Assignment::by_name(&set.assignments)[0].1, set, row.syntax, Some(row))
+            .map(|change| change.value)
     }
 
     #[test]

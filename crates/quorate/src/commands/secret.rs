@@ -3,6 +3,7 @@
 use super::Session;
 use crate::args::secret::SecretCommand;
 use crate::exit_status::Failure;
+use crate::outcome::Outcome;
 use crate::render;
 use crate::view::SecretView;
 use client::Reply;
@@ -13,7 +14,7 @@ use std::fs::File;
 use std::io::{self, IsTerminal, Read, stdin};
 use std::path::Path;
 
-pub(super) async fn run(session: &Session<'_>, command: SecretCommand) -> Result<(), Failure> {
+pub(super) async fn run(session: &Session<'_>, command: SecretCommand) -> Result<Outcome, Failure> {
     let client = &session.client;
     match command {
         SecretCommand::Set { name, file } => {
@@ -21,23 +22,23 @@ pub(super) async fn run(session: &Session<'_>, command: SecretCommand) -> Result
             let change = client.changes(0, 1).await?.pop();
             match change.map(|change| change.to_restart.join(", ")).filter(|users| !users.is_empty()) {
                 Some(users) => {
-                    session.report_done(Reply::Stored, format!("Stored the secret {name}, which {users} uses"))
+                    Ok(Outcome::done(Reply::Stored, format!("Stored the secret {name}, which {users} uses")))
                 }
                 None => {
-                    session.report_done(Reply::Done, format!("Stored the secret; refer to it as {}", reference(&name)))
+                    Ok(Outcome::done(Reply::Done, format!("Stored the secret; refer to it as {}", reference(&name))))
                 }
             }
         }
         SecretCommand::List => {
             let secrets = client.secrets().await?;
-            let views: Vec<_> = secrets.iter().map(|it| SecretView { name: &it.name, changed: &it.changed }).collect();
-            session.output.print_result(&views, |page| render::secret_list(page, &secrets));
+            let views: Vec<_> =
+                secrets.iter().map(|it| SecretView { name: it.name.clone(), changed: it.changed.clone() }).collect();
+            Ok(Outcome::new(views, move |_, page| render::secret_list(page, &secrets)))
         }
         SecretCommand::Delete { name } => {
-            session.apply_change(client.delete_secret(&name), format!("Deleted secret {name}")).await?
+            session.apply_change(client.delete_secret(&name), format!("Deleted secret {name}")).await
         }
     }
-    Ok(())
 }
 
 fn read_value(session: &Session<'_>, file: Option<&Path>) -> Result<String, Failure> {

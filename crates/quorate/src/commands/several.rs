@@ -3,7 +3,7 @@
 use super::Session;
 use super::monitoring::events::subject_of_kind;
 use crate::exit_status::Failure;
-use crate::output::Output;
+use crate::outcome::Outcome;
 use client::ObjectKind;
 
 impl Session<'_> {
@@ -13,30 +13,24 @@ impl Session<'_> {
         &self,
         kind: ObjectKind,
         names: &[String],
-        command: impl AsyncFn(&Session<'_>, &str) -> Result<(), Failure>,
-    ) -> Result<(), Failure> {
+        command: impl AsyncFn(&Session<'_>, &str) -> Result<Outcome, Failure>,
+    ) -> Result<Outcome, Failure> {
         if let [name] = names {
             return command(self, name).await;
         }
         for name in names {
             subject_of_kind(self, kind, name).await?;
         }
-        let (captured, buffer) = Output::captured();
-        let session = Session {
-            client: self.client.clone(),
-            output: if self.output.is_json() { &captured } else { self.output },
-            global: self.global,
-        };
-        let mut results = Vec::new();
+        let mut results: Vec<serde_json::Value> = Vec::new();
         for name in names {
-            command(&session, name)
+            let outcome = command(self, name)
                 .await
                 .map_err(|failure| if results.is_empty() { failure } else { failure.after_changes() })?;
-            results.push(buffer.take());
+            results.extend(outcome.to_json().and_then(|json| serde_json::from_str(&json).ok()));
+            if !self.output.is_json() {
+                self.output.print_outcome(outcome)?;
+            }
         }
-        if self.output.is_json() {
-            self.output.print_line(&format!("[{}]", results.join(", ")));
-        }
-        Ok(())
+        Ok(if self.output.is_json() { Outcome::new(results, |_, _| String::new()) } else { Outcome::default() })
     }
 }

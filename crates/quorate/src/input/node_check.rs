@@ -1,12 +1,12 @@
 //! Converts the arguments that describe a node check to its settings.
 
-use super::property_value::parse_known;
 use crate::args::topology::node_check::{Definition, Timing};
 use crate::exit_status::Failure;
 use api::node_check::{
     COMMAND, FALL, HTTP, INTERVAL, INVERT, LINK, PING, PROBES, PROCESS, Probe, RISE, TCP, TIMEOUT, USER,
 };
 use client::PropertyChange;
+use model::property::input::{Input, parse_known};
 use model::property::{self, Property};
 
 pub(crate) fn settings(definition: &Definition) -> Result<Vec<PropertyChange>, Failure> {
@@ -42,7 +42,7 @@ fn with_timing(given: &[(Property, &Option<String>)], timing: &Timing) -> Result
     let timing =
         [(INTERVAL, &timing.interval), (TIMEOUT, &timing.probe_timeout), (RISE, &timing.rise), (FALL, &timing.fall)];
     let parse = |(row, text): (&Property, &str)| {
-        let value = parse_known(row, &[text])?;
+        let value = parse_known(row, &[&Input::Text(text.to_owned())])?;
         property::check(row, &value).map_err(model::Refusal::from)?;
         Ok(PropertyChange { name: row.name.into(), value: Some(value) })
     };

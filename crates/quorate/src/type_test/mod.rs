@@ -139,8 +139,8 @@ pub(crate) fn run(
 }
 
 fn parameters(given: &[Assignment]) -> Result<Vec<(String, String)>, Failure> {
-    let pair = |assignment: &Assignment| match &assignment.text {
-        Some(text) => Ok((assignment.name.clone(), text.clone())),
+    let pair = |assignment: &Assignment| match assignment.input.to_text() {
+        Some(text) => Ok((assignment.name.clone(), text)),
         None => Err(Failure::usage(format!("{0} needs a value: {0}=VALUE", assignment.name))),
     };
     given.iter().map(pair).collect()

@@ -13,6 +13,8 @@ pub(crate) struct AccessEntryView {
     pub(crate) kind: &'static str,
     /// `read`, `change`, `full` or `none`.
     pub(crate) rights: String,
+    /// When a token expires, or has expired.
+    pub(crate) expires: Option<String>,
 }
 
 /// Output of `access token`.
@@ -28,7 +30,7 @@ pub(crate) struct AccessTokenView {
 }
 
 impl AccessEntryView {
-    pub(crate) fn new(entry: &AccessEntry, names: &AccountNames) -> AccessEntryView {
+    pub(crate) fn new(entry: &AccessEntry, names: &AccountNames, expires: Option<&model::WallTime>) -> AccessEntryView {
         AccessEntryView {
             account: names.of(&entry.sid),
             sid: entry.sid.to_string(),
@@ -37,13 +39,16 @@ impl AccessEntryView {
                 AccessKind::Deny => "deny",
             },
             rights: entry.rights.to_string(),
+            expires: expires
+                .and_then(|at| jiff::Timestamp::from_millisecond(at.0.try_into().ok()?).ok())
+                .map(|at| format!("{at:.0}")),
         }
     }
 }
 
 #[derive(Serialize, JsonSchema)]
-pub(crate) struct SecretView<'a> {
-    pub(crate) name: &'a str,
+pub(crate) struct SecretView {
+    pub(crate) name: String,
     /// RFC 3339, UTC.
-    pub(crate) changed: &'a str,
+    pub(crate) changed: String,
 }

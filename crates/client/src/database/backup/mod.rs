@@ -1,24 +1,28 @@
 //! Backup and restore of the cluster database.
 //!
-//! A restore uses the same commands as an administrator would: objects first ([`objects`]), then values ([`values`]).
-//! It therefore starts and stops nothing, never violates a rule of the cluster, and can be repeated if it is
-//! interrupted.
+//! A restore uses the same commands as an administrator would: one transaction for the configuration, then batches for
+//! the [`application_data`]. It therefore starts and stops nothing, never violates a rule of the cluster, and can be
+//! repeated if it is interrupted.
 
+mod application_data;
 mod node_ids;
 mod objects;
 #[cfg(test)]
 mod tests;
-mod values;
 
 use crate::Client;
 use crate::request::decode_failed;
-use api::stored::{list, text};
+use api::stored::text;
+use application_data::RestorePlan;
 use model::fold::fold;
 use model::hive::Key;
 use model::security::part;
-use model::{Refusal, Win32Code};
+use model::{Guid, Hive, NodeId, Refusal, Version, Win32Code};
+use prost::Message;
 use proto::backup::{Backup, decode_backup};
 use proto::client::BackupRequest;
+use proto::command::types::TRANSACTION_STEPS_MAX;
+use proto::command::{Command, command_to_wire};
 use std::collections::BTreeSet;
 
 /// Summary of a restore, returned by [`Client::restore`].
@@ -52,7 +56,7 @@ impl Client {
     /// objects. The access list and the tokens are not restored.
     ///
     /// If objects were created or deleted since the backup, `force` is required. Deleted objects are then recreated,
-    /// offline and with new ids, and newer objects are left alone. A restore never starts, stops or deletes an object,
+    /// offline and with new ids, and newer objects, secrets, alerts and node checks are left alone. A restore never starts, stops or deletes an object,
     /// so nothing can end up running twice.
     ///
     /// These errors occur before anything is changed:
@@ -62,8 +66,8 @@ impl Client {
     /// - ERROR_INVALID_STATE: objects were created or deleted since the backup, and `force` is not set.
     /// - ERROR_OBJECT_ALREADY_EXISTS: another object now has the name of a deleted one.
     ///
-    /// If the cluster refuses one of the commands after that, the earlier ones remain in effect and the restore can be
-    /// repeated.
+    /// From functional level 3 on, the configuration is restored in one transaction, unless it is too large for one.
+    /// A restore that fails later can be repeated.
     pub async fn restore(&self, file: &[u8], force: bool) -> Result<Restored, Refusal> {
         let (target, current) = (parse_backup(file)?, parse_backup(&self.backup().await?)?);
         // The instance changes when quorum is forced or the cluster is rebuilt, but the ids of its objects do not.
@@ -82,24 +86,66 @@ impl Client {
             difference.check_same_objects()?;
         }
         difference.check_names_available()?;
-        let target = api::new_ids::renumbered(&target.hive, &difference.missing_ids(), crate::request::new_guid);
-        let target = node_ids::translate(&target, &current.hive);
-        let owner = model::NodeId(self.status().await?.node_id);
-        let commands = objects::commands(&current.hive, &target, owner);
-        for command in &commands {
-            self.execute(command).await?;
-        }
-        let current = parse_backup(&self.backup().await?)?;
-        let plan = values::RestorePlan::new(&current.hive, &target);
-        for steps in plan.batches {
+        let owner = NodeId(self.status().await?.node_id);
+        let missing = difference.missing_ids();
+        let (steps, data) = plan_restore(&current.hive, &target.hive, &missing, owner, &mut crate::request::new_guid)?;
+        let set_values: usize = steps.iter().map(changed_values).sum();
+        let other_steps = steps.iter().filter(|step| changed_values(step) == 0).count();
+        self.execute_restore_steps(steps).await?;
+        for steps in data.batches {
             self.batch("", steps).await?;
         }
-        for (path, descriptor) in plan.security {
+        for (path, descriptor) in data.security {
             self.set_key_security(&path, descriptor, part::ALL).await?;
         }
         let (made_again, made_since) = difference.titles();
-        let changes = commands.len() - made_again.len();
-        Ok(Restored { values: plan.values, keys: plan.keys, made_again, made_since, changes })
+        let changes = other_steps.saturating_sub(made_again.len());
+        Ok(Restored { values: set_values + data.values, keys: data.keys, made_again, made_since, changes })
+    }
+
+    async fn execute_restore_steps(&self, steps: Vec<Command>) -> Result<(), Refusal> {
+        // Below level 3, a transaction cannot contain records.
+        let steps_max = if self.has_level(Version::THIRD).await? { TRANSACTION_STEPS_MAX } else { 1 };
+        let (mut transaction, mut bytes) = (Vec::new(), 0);
+        for step in steps {
+            let size = command_to_wire(&step).encoded_len();
+            if transaction.len() == steps_max || bytes + size > proto::MESSAGE_BYTES_MAX / 2 {
+                self.execute_all(std::mem::take(&mut transaction)).await?;
+                bytes = 0;
+            }
+            transaction.push(step);
+            bytes += size;
+        }
+        self.execute_all(transaction).await.map(drop)
+    }
+}
+
+/// Returns the commands for the configuration, and the writes for the rest. The `missing` objects get new ids.
+fn plan_restore(
+    current: &Hive,
+    backup: &Hive,
+    missing: &[String],
+    owner: NodeId,
+    new_id: &mut dyn FnMut() -> Guid,
+) -> Result<(Vec<Command>, RestorePlan), Refusal> {
+    let backup = node_ids::translate(&api::new_ids::renumbered(backup, missing, &mut *new_id), current);
+    let steps = config_file::plan_steps(current, &config_file::restored_config(current, &backup)?, owner, new_id);
+    Ok((steps.into_iter().map(|step| step.command).collect(), RestorePlan::new(current, &backup)))
+}
+
+/// Returns how many values a step sets or deletes.
+fn changed_values(step: &Command) -> usize {
+    use proto::command::types::*;
+    match step {
+        Command::Registry(RegistryCommand::SetValue { .. } | RegistryCommand::DeleteValue { .. }) => 1,
+        Command::Cluster(ClusterCommand::SetProperties { changes, .. })
+        | Command::Group(GroupCommand::SetProperties { changes, .. })
+        | Command::Resource(ResourceCommand::SetProperties { changes, .. })
+        | Command::ResourceType(ResourceTypeCommand::SetProperties { changes, .. })
+        | Command::GroupSet(GroupSetCommand::SetProperties { changes, .. })
+        | Command::Affinity(AffinityCommand::SetProperties { changes, .. })
+        | Command::FaultDomain(FaultDomainCommand::SetProperties { changes, .. }) => changes.len(),
+        _ => 0,
     }
 }
 

@@ -20,14 +20,19 @@ pub(super) fn translate(backup: &Hive, current: &Hive) -> Hive {
     ] {
         for object in backup.key(class).into_iter().flat_map(Key::subkeys) {
             let Some(owners) = list(object, property) else { continue };
-            let owners = owners.iter().map(|id| new_id(id).unwrap_or(id).to_owned()).collect();
-            let set = translated.set_value(
-                &join(class, object.name()),
-                property,
-                Value::MultiSz(owners),
-                object.last_write(),
-            );
-            set.expect("it replaces a list of the same length");
+            let path = join(class, object.name());
+            let is_node = |id: &&str| current.key(&join(NODES, id)).is_some();
+            let remaining = owners.iter().map(|id| new_id(id).unwrap_or(id)).filter(is_node);
+            let mut value = Some(Value::MultiSz(remaining.map(str::to_owned).collect()));
+            // The last possible owner cannot be removed.
+            if property == keys::POSSIBLE_OWNERS && value == Some(Value::MultiSz(Vec::new())) {
+                value = current.value(&path, property).cloned();
+            }
+            let changed = match value {
+                Some(value) => translated.set_value(&path, property, value, object.last_write()).map(drop),
+                None => translated.delete_value(&path, property, object.last_write()).map(drop),
+            };
+            changed.expect("it replaces a list of an existing key");
         }
     }
     translated

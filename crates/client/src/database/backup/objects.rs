@@ -1,16 +1,11 @@
 //! Compares the objects of a backup with those of the cluster, to find the ones that were created or deleted since.
 
-use super::{list, subkey_names, text};
+use super::{subkey_names, text};
 use api::keys;
-use api::stored::{group_of_resources, pairs};
 use model::fold::{Folded, fold};
 use model::hive::Key;
 use model::{Hive, Refusal, Win32Code};
 use std::collections::BTreeMap;
-
-mod structure;
-
-pub(super) use structure::commands;
 
 /// An object class: a key that has one subkey per object.
 pub(super) struct Class {
@@ -19,61 +14,16 @@ pub(super) struct Class {
     title: &'static str,
     /// Whether the subkeys are named by id rather than by object name.
     by_id: bool,
-    /// Values that describe relationships between objects or reflect runtime state. They are restored through commands
-    /// or not at all, never written directly.
-    pub(super) structure: &'static [&'static str],
 }
 
-/// All classes in creation order: a class comes after those that it refers to.
 pub(super) const CLASSES: &[Class] = &[
-    Class {
-        key: keys::FAULT_DOMAINS,
-        title: "Fault domain",
-        by_id: true,
-        structure: &[keys::NAME, keys::FAULT_DOMAIN_TYPE, keys::PARENT_ID],
-    },
-    Class { key: keys::RESOURCE_TYPES, title: "Resource type", by_id: false, structure: &[keys::DLL_NAME] },
-    Class {
-        key: keys::GROUPS,
-        title: "Group",
-        by_id: true,
-        structure: &[
-            keys::NAME,
-            keys::CONTAINS,
-            keys::PREFERRED_OWNERS,
-            keys::GROUP_TYPE,
-            keys::DELETING,
-            keys::DEPENDS_ON,
-            keys::DEPENDS_ON_SET,
-            "PersistentState",
-            "DefaultOwner",
-        ],
-    },
-    Class {
-        key: keys::RESOURCES,
-        title: "Resource",
-        by_id: true,
-        structure: &[
-            keys::NAME,
-            keys::TYPE,
-            keys::POSSIBLE_OWNERS,
-            keys::DEPENDS_ON,
-            keys::MAINTENANCE_MODE,
-            keys::FLAGS,
-            "PersistentState",
-        ],
-    },
-    Class {
-        key: keys::GROUP_SETS,
-        title: "Group set",
-        by_id: true,
-        structure: &[keys::NAME, keys::CONTAINS, keys::DEPENDS_ON, keys::DEPENDS_ON_REMOTE, IS_GLOBAL],
-    },
-    Class { key: keys::AFFINITY_RULES, title: "Affinity rule", by_id: false, structure: &[keys::ID, keys::CONTAINS] },
+    Class { key: keys::FAULT_DOMAINS, title: "Fault domain", by_id: true },
+    Class { key: keys::RESOURCE_TYPES, title: "Resource type", by_id: false },
+    Class { key: keys::GROUPS, title: "Group", by_id: true },
+    Class { key: keys::RESOURCES, title: "Resource", by_id: true },
+    Class { key: keys::GROUP_SETS, title: "Group set", by_id: true },
+    Class { key: keys::AFFINITY_RULES, title: "Affinity rule", by_id: false },
 ];
-
-/// Property that determines which other group sets a set may depend on.
-const IS_GLOBAL: &str = "IsGlobal";
 
 /// The objects that exist in only one of two hives.
 pub(super) struct Difference {

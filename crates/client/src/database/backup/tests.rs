@@ -1,14 +1,12 @@
 //! Restore tests against the real state machine.
 
 use super::objects;
-use super::objects::{Difference, commands};
-use super::values::RestorePlan;
+use super::objects::Difference;
 use api::keys;
-use api::new_ids::renumbered;
 use cluster_state::State;
 use cluster_state::command::{
     AffinityCommand, FaultDomainCommand, GroupCommand, GroupDependency, GroupSetCommand, LogCommand, PropertyChange,
-    PropertyScope, RegistryCommand, ResourceCommand, ResourceTypeCommand,
+    PropertyScope, RegistryCommand, ResourceCommand, ResourceTypeCommand, Transaction,
 };
 use model::hive::join;
 use model::{GroupId, Guid, Hive, NodeId, Refusal, ResourceId, Value, Win32Code};
@@ -76,10 +74,10 @@ impl Cluster {
     /// Restores `target` the way `Client::restore` does. Returns the number of commands and of changed values.
     fn restore(&mut self, target: &Hive) -> (usize, usize) {
         let missing = Difference::between(self.state.hive(), target).missing_ids();
-        let target = renumbered(target, &missing, || self.new_id());
-        let commands = commands(self.state.hive(), &target, NodeId(2));
-        commands.iter().for_each(|command| self.must_apply(command.clone()));
-        let plan = RestorePlan::new(self.state.hive(), &target);
+        let current = self.state.hive().clone();
+        let (commands, plan) =
+            super::plan_restore(&current, target, &missing, NodeId(2), &mut || self.new_id()).unwrap();
+        self.must_apply(Command::Transaction(Transaction { steps: commands.clone(), seen: None }));
         for steps in plan.batches {
             self.must_apply(Command::Registry(RegistryCommand::Batch { root: String::new(), steps }));
         }

@@ -15,6 +15,8 @@ pub use local_stream::LocalStream;
 pub use socket_mode::{MODE_OWNER_ONLY, set_mode, sync_socket_mode};
 
 use crate::router::Router;
+use crate::system::clock::wall_time;
+use api::token::has_expired;
 use model::security::access::Rights;
 use model::security::sid::{Account, Sid};
 use model::{Refusal, Win32Code};
@@ -92,6 +94,9 @@ impl Access {
             Principal::Administrator { .. } => Rights::ALL,
             Principal::Local { sids, .. } => listed(sids, Rights::NONE),
             Principal::Network => listed(&[Account::Anonymous.sid(), Account::Everyone.sid()], Rights::ALL),
+            Principal::Remote { key: Some(key), .. } if has_expired(published.state.hive(), *key, wall_time()) => {
+                Rights::NONE
+            }
             Principal::Remote { key: Some(key), .. } => list.map_or(Rights::NONE, |list| list.rights_of_key(*key)),
             Principal::Remote { key: None, .. } => Rights::NONE,
         }

@@ -45,11 +45,7 @@ impl ClientApi {
             self.register_agent_type(&request, &type_name, &definition).await?;
         }
         if let Command::Transaction(transaction) = &command {
-            // A type that the transaction itself creates gets its metadata when its first resource is created.
-            let resource_steps = transaction.steps.iter().filter(|step| matches!(step, Command::Resource(_)));
-            let used: BTreeMap<&str, &Command> =
-                resource_steps.filter_map(|step| Some((agent_type(step)?, step))).collect();
-            for (type_name, step) in used {
+            for (type_name, step) in agent_types_to_register(&transaction.steps) {
                 if let Some(definition) = self.read_agent_metadata(type_name, step).await? {
                     self.register_agent_type(&request, type_name, &definition).await?;
                 }
@@ -67,8 +63,8 @@ impl ClientApi {
             std::slice::from_ref(command)
         };
         let mut state = state.clone();
-        for step in steps.iter().filter(|step| matches!(step, Command::Resource(_))) {
-            if let Some(type_name) = agent_type(step).filter(|name| state.resolve_type(name).is_err())
+        for (type_name, step) in agent_types_to_register(steps) {
+            if state.resolve_type(type_name).is_err()
                 && let Some(definition) = self.read_agent_metadata(type_name, step).await?
             {
                 state = state
@@ -171,6 +167,16 @@ fn agent_type(command: &Command) -> Option<&str> {
         _ => return None,
     };
     AgentName::is_agent_type(type_name).then_some(type_name)
+}
+
+/// Returns the agent types of the resources that the steps create, each with one such step. A type that the steps create
+/// themselves gets its metadata with a later resource.
+fn agent_types_to_register(steps: &[Command]) -> BTreeMap<&str, &Command> {
+    let (resources, types): (Vec<_>, Vec<_>) = steps
+        .iter()
+        .filter_map(|step| Some((agent_type(step)?, step)))
+        .partition(|(_, step)| matches!(step, Command::Resource(_)));
+    resources.into_iter().filter(|(name, _)| types.iter().all(|(created, _)| created != name)).collect()
 }
 
 fn create_type_command(type_name: &str, definition: &AgentMetadata) -> Command {

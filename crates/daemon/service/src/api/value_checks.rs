@@ -11,7 +11,7 @@ use model::fold::{Folded, fold};
 use model::hive::join;
 use model::{Refusal, Value, Version, Win32Code, secret, shell_word};
 use resource_schema::Start;
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 
 pub(super) fn applies_to(command: &Command) -> bool {
     match command {
@@ -24,23 +24,46 @@ pub(super) fn applies_to(command: &Command) -> bool {
 }
 
 pub(super) fn check(state: &State, command: &Command) -> Result<(), Refusal> {
-    let mut created = BTreeMap::new();
+    let mut created = Created::default();
     let Command::Transaction(transaction) = command else { return check_step(state, &created, command) };
+    let created_key = |step: &'_ Command| match step {
+        Command::Registry(RegistryCommand::CreateKey { path }) => Some(fold(path)),
+        _ => None,
+    };
+    created.keys = transaction.steps.iter().filter_map(created_key).collect();
+    let mut after = None;
     for (index, step) in transaction.steps.iter().enumerate() {
         if let Command::Resource(ResourceCommand::Create { id, name, type_name, .. }) = step {
-            created.extend([fold(name), fold(&id.to_string())].map(|key| (key, type_name.as_str())));
+            created.types.extend([fold(name), fold(&id.to_string())].map(|key| (key, type_name.as_str())));
         }
-        check_step(state, &created, step).map_err(|refusal| refusal.of_step(index))?;
+        let checked = match step {
+            // Other steps may delete or change the users of the secret.
+            Command::Registry(RegistryCommand::DeleteKey { path, .. }) if applies_to(step) => {
+                let after = after.get_or_insert_with(|| state.after(command));
+                // If the key is still there, the state machine refuses the transaction for a reason of its own.
+                if after.hive().key(path).is_some() { Ok(()) } else { check_unused(after, path) }
+            }
+            _ => check_step(state, &created, step),
+        };
+        checked.map_err(|refusal| refusal.of_step(index))?;
     }
     Ok(())
 }
 
-/// `created` has the types of the resources that earlier steps create. Unknown objects are left to the state machine.
-fn check_step(state: &State, created: &BTreeMap<Folded, &str>, step: &Command) -> Result<(), Refusal> {
+/// What a transaction creates.
+#[derive(Default)]
+struct Created<'a> {
+    /// The types of the resources of the earlier steps, by name and by id.
+    types: BTreeMap<Folded, &'a str>,
+    keys: BTreeSet<Folded>,
+}
+
+/// Unknown objects are left to the state machine.
+fn check_step(state: &State, created: &Created<'_>, step: &Command) -> Result<(), Refusal> {
     let (start, changes) = match step {
         _ if !applies_to(step) => return Ok(()),
         Command::Resource(ResourceCommand::SetProperties { resource, changes, .. }) => {
-            match created.get(&fold(resource)) {
+            match created.types.get(&fold(resource)) {
                 Some(type_name) => (state.spec_of_type(type_name), changes),
                 None => (state.resolve_resource(resource).ok().and_then(|id| state.next_start_spec(id)), changes),
             }
@@ -48,12 +71,14 @@ fn check_step(state: &State, created: &BTreeMap<Folded, &str>, step: &Command) -
         Command::ResourceType(ResourceTypeCommand::SetProperties { type_name, changes, .. }) => {
             (state.spec_of_type(type_name), changes)
         }
-        Command::Registry(RegistryCommand::DeleteKey { path, .. }) => return check_unused(state, path),
+        Command::Registry(RegistryCommand::DeleteKey { path, .. }) if state.hive().key(path).is_some() => {
+            return check_unused(state, path);
+        }
         _ => return Ok(()),
     };
     if state.version() >= Version::THIRD {
         let type_name = start.as_ref().map_or("", |start| &start.type_name);
-        changes.iter().try_for_each(|change| check_references(state, type_name, change))?;
+        changes.iter().try_for_each(|change| check_references(state, created, type_name, change))?;
     }
     start.map_or(Ok(()), |start| check_values(state, start, changes))
 }
@@ -72,16 +97,24 @@ fn check_values(state: &State, mut start: Start, changes: &[PropertyChange]) -> 
     )
 }
 
-fn check_references(state: &State, type_name: &str, change: &PropertyChange) -> Result<(), Refusal> {
+fn check_references(
+    state: &State,
+    created: &Created<'_>,
+    type_name: &str,
+    change: &PropertyChange,
+) -> Result<(), Refusal> {
     for name in change.value.iter().flat_map(Value::texts).flat_map(|text| secret::references(text)) {
         refuse_in_command_line(type_name, &change.name, name)?;
-        state.hive().key(&join(SECRETS, name)).ok_or_else(|| no_such_secret(name))?;
+        let path = join(SECRETS, name);
+        if state.hive().key(&path).is_none() && !created.keys.contains(&fold(&path)) {
+            return Err(no_such_secret(name));
+        }
     }
     Ok(())
 }
 
 fn check_unused(state: &State, path: &str) -> Result<(), Refusal> {
-    let Some(name) = state.hive().key(path).map(|key| key.name()) else { return Ok(()) };
+    let name = path.trim_end_matches('\\').rsplit('\\').next().unwrap_or_default();
     let Some(user) = state.users_of_secret(name).first().map(|id| &state.config().resources[id].name) else {
         return Ok(());
     };

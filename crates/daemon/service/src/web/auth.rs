@@ -3,13 +3,14 @@
 //! with the rights of that user.
 
 use super::limits::{self, BODY_BYTES_MAX, OPEN_REQUESTS_MAX, OPEN_REQUESTS_PER_ACCOUNT, RateLimiter};
+use super::logout::{self, Login};
 use super::response::HttpError;
 use super::{RemoteAddr, idempotency, login, origin};
 use crate::access::local_connector::LocalConnector;
 use crate::access::{Access, Principal};
 use crate::api_handle::ClientApi;
 use crate::system::clock::{boot_time, wall_time};
-use crate::web_login::sessions::Sessions;
+use crate::web_login::sessions::{Sessions, expiry_of};
 use axum::body::Body;
 use axum::extract::{Request, State};
 use axum::http::StatusCode;
@@ -17,6 +18,7 @@ use axum::http::header::AUTHORIZATION;
 use axum::http::request::Parts;
 use axum::middleware::{Next, from_fn_with_state};
 use axum::response::Response;
+use axum::routing::post;
 use axum::{Extension, Router};
 use model::security::access::Rights;
 use model::{Refusal, Win32Code};
@@ -39,6 +41,7 @@ pub(super) enum Scheme {
 pub struct WebSession {
     auth: Arc<Authenticator>,
     principal: Principal,
+    pub(super) login: Option<Login>,
     _permit: Arc<ConnectionPermit<String>>,
 }
 
@@ -54,7 +57,14 @@ impl WebSession {
     }
 
     pub fn require(&self, rights: Rights) -> Result<(), Refusal> {
+        if self.login.as_ref().is_some_and(|login| self.auth.has_ended(login)) {
+            return Err(login::log_in_again());
+        }
         self.auth.access.check(&self.principal, rights).map(drop)
+    }
+
+    pub(super) fn router(&self) -> &crate::router::Router {
+        &self.auth.api.router
     }
 
     /// Resolves when the user has lost these rights. The client API sends nothing more by then, but would leave a quiet
@@ -84,7 +94,10 @@ pub(super) fn routes(api: &ClientApi, connector: LocalConnector, scheme: Scheme,
     let (rates, open_requests) =
         (RateLimiter::default(), ConnectionLimiter::new(OPEN_REQUESTS_MAX, OPEN_REQUESTS_PER_ACCOUNT));
     let auth = Arc::new(Authenticator { api: api.clone(), access, scheme, sessions, rates, open_requests, connector });
-    let protected = page.protected.route_layer(from_fn_with_state(auth.clone(), authenticate));
+    let protected = page
+        .protected
+        .route("/logout", post(logout::handle))
+        .route_layer(from_fn_with_state(auth.clone(), authenticate));
     page.files.merge(login::routes(auth.clone())).merge(protected).route_layer(from_fn_with_state(auth, origin::check))
 }
 
@@ -97,11 +110,14 @@ async fn authenticate(
     let (mut parts, body) = request.into_parts();
     let body = limits::read_body(body, BODY_BYTES_MAX).await?;
     let identified = auth.identify(&parts, &body, from);
-    auth.rates.admit(identified.as_ref().map_or_else(|_| from.to_string(), Principal::account), boot_time())?;
-    let principal = identified.map_err(|refusal| HttpError::new(StatusCode::UNAUTHORIZED, refusal))?;
+    auth.rates.admit(
+        identified.as_ref().map_or_else(|_| from.to_string(), |(principal, _)| principal.account()),
+        boot_time(),
+    )?;
+    let (principal, login) = identified.map_err(|refusal| HttpError::new(StatusCode::UNAUTHORIZED, refusal))?;
     let permit = auth.open_requests.try_acquire(principal.account());
     let permit = permit.ok_or_else(|| limits::too_many("Too many requests and streams are open".into()))?;
-    let session = WebSession { auth: auth.clone(), principal, _permit: Arc::new(permit) };
+    let session = WebSession { auth: auth.clone(), principal, login, _permit: Arc::new(permit) };
     // A key is recorded in the database, to which a reader must not add anything.
     let may_change = !parts.method.is_safe() && session.require(Rights::OPERATE).is_ok();
     let key = if may_change { idempotency::Key::of(&parts, &body)? } else { None };
@@ -114,19 +130,21 @@ async fn authenticate(
 }
 
 impl Authenticator {
-    fn identify(&self, parts: &Parts, body: &[u8], address: IpAddr) -> Result<Principal, Refusal> {
+    fn identify(&self, parts: &Parts, body: &[u8], address: IpAddr) -> Result<(Principal, Option<Login>), Refusal> {
         let denied = |message, next| Refusal::new(Win32Code::ERROR_ACCESS_DENIED, message).next(next);
         let no_token =
             || denied("The request has no valid bearer token", "sudo quorate access token NAME read --bearer");
         let header = parts.headers.get(AUTHORIZATION).and_then(|header| header.to_str().ok());
         let (scheme, credentials) = header.and_then(|header| header.split_once(' ')).ok_or_else(no_token)?;
         let may_read = |principal: &Principal| self.access.check(principal, Rights::READ).is_ok();
-        let mut principal = match scheme.to_ascii_lowercase().as_str() {
+        let (mut principal, login) = match scheme.to_ascii_lowercase().as_str() {
             "quorate" => {
-                self.verify_signature(credentials, parts, body).filter(may_read).ok_or_else(login::log_in_again)?
+                let signed = self.verify_signature(credentials, parts, body);
+                let valid = signed.filter(|(principal, login)| may_read(principal) && !self.has_ended(login));
+                valid.map(|(principal, login)| (principal, Some(login))).ok_or_else(login::log_in_again)?
             }
             "bearer" if self.scheme == Scheme::Https => {
-                login::holder_of(credentials).filter(may_read).ok_or_else(no_token)?
+                (login::holder_of(credentials).filter(may_read).ok_or_else(no_token)?, None)
             }
             "bearer" => {
                 let message =
@@ -138,12 +156,19 @@ impl Authenticator {
         if let Principal::Remote { from, .. } = &mut principal {
             *from = Some(address).filter(|address| !address.is_loopback());
         }
-        Ok(principal)
+        Ok((principal, login))
     }
 
-    fn verify_signature(&self, credentials: &str, parts: &Parts, body: &[u8]) -> Option<Principal> {
+    fn has_ended(&self, login: &Login) -> bool {
+        login.has_ended(self.api.router.latest.get().state.hive())
+    }
+
+    fn verify_signature(&self, credentials: &str, parts: &Parts, body: &[u8]) -> Option<(Principal, Login)> {
         let (name, signature) = credentials.split_once(' ')?;
         let request_head = format!("{}\n{}\n", parts.method, parts.uri.path_and_query()?);
-        self.sessions.verify_request(name, signature, &[request_head.as_bytes(), body].concat(), wall_time().0)
+        let request = [request_head.as_bytes(), body].concat();
+        let principal = self.sessions.verify_request(name, signature, &request, wall_time().0)?;
+        let login = Login { account: principal.account(), expires_ms: expiry_of(name)? };
+        Some((principal, login))
     }
 }

@@ -11,6 +11,7 @@ mod https;
 mod idempotency;
 pub mod limits;
 mod login;
+mod logout;
 mod origin;
 mod response;
 

@@ -80,6 +80,11 @@ impl Sessions {
     }
 }
 
+/// Returns when the session with this name expires, without verifying the name.
+pub fn expiry_of(name: &str) -> Option<u64> {
+    name.split('.').next()?.parse().ok()
+}
+
 fn claim_mac_input(claim: &str) -> String {
     format!("name\n{claim}")
 }

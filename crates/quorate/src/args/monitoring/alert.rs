@@ -1,11 +1,14 @@
 //! Arguments of `quorate alert`.
 
 use crate::args::ValueError;
+use crate::args::json;
 use clap::{Args, Subcommand};
 use client::Choice;
+use serde::Deserialize;
 use std::convert::Infallible;
 
-#[derive(Subcommand, Debug)]
+#[derive(Subcommand, Deserialize, Clone, Debug)]
+#[serde(rename_all = "kebab-case")]
 pub(crate) enum AlertCommand {
     /// List the alerts
     List,
@@ -18,8 +21,10 @@ pub(crate) enum AlertCommand {
     Create {
         alert: String,
         #[command(flatten)]
+        #[serde(flatten)]
         events: AlertFilter,
         #[command(flatten)]
+        #[serde(flatten)]
         way: DeliveryOptions,
     },
     /// Change, enable or disable an alert
@@ -27,8 +32,10 @@ pub(crate) enum AlertCommand {
     Set {
         alert: String,
         #[command(flatten)]
+        #[serde(flatten)]
         events: AlertFilter,
         #[command(flatten)]
+        #[serde(flatten)]
         way: DeliveryOptions,
         /// Enable the alert
         #[arg(long, conflicts_with = "disable")]
@@ -44,6 +51,7 @@ pub(crate) enum AlertCommand {
         alerts: Vec<String>,
         /// How long: 30m, 2h; 0 ends a silence
         #[arg(long = "for", value_name = "TIME", value_parser = crate::args::parse_duration)]
+        #[serde(deserialize_with = "json::duration")]
         time: std::time::Duration,
     },
     /// Delete an alert
@@ -57,21 +65,23 @@ pub(crate) enum AlertCommand {
     },
 }
 
-#[derive(Args, Debug)]
+#[derive(Args, Deserialize, Clone, Debug)]
 #[group(skip)]
 pub(crate) struct AlertFilter {
     /// Events to report: keywords from the list below, or event numbers [default: warning]
     #[arg(long, value_name = "EVENTS", value_delimiter = ',', value_parser = parse_choice)]
+    #[serde(deserialize_with = "json::alert_choice")]
     pub(crate) on: Vec<Choice>,
     /// Report only events of this object (name, ID or KIND:NAME); a group includes its resources; '' means all objects
     #[arg(long = "for", value_name = "OBJECT")]
     pub(crate) about: Vec<String>,
     /// Maximum number of deliveries in 10 minutes; beyond that, only the latest event is reported [default: 10]
     #[arg(long, value_name = "N", value_parser = clap::value_parser!(u32).range(1..=50))]
+    #[serde(deserialize_with = "json::in_range::<1, 50, _, _>")]
     pub(crate) at_most: Option<u32>,
 }
 
-#[derive(Args, Debug)]
+#[derive(Args, Deserialize, Clone, Debug)]
 #[group(skip)]
 pub(crate) struct DeliveryOptions {
     /// Run this command with /bin/sh on the leader; it gets the event in environment variables and as JSON on standard
@@ -92,11 +102,12 @@ pub(crate) struct DeliveryOptions {
     pub(crate) text: bool,
     /// Send mail to this address, using sendmail on the leader
     #[arg(long, value_name = "ADDRESS", value_delimiter = ',', value_parser = trimmed)]
+    #[serde(deserialize_with = "json::trimmed")]
     pub(crate) mail: Vec<String>,
 }
 
 /// Rejects unknown event numbers, for which an alert would never fire.
-fn parse_choice(text: &str) -> Result<Choice, ValueError> {
+pub(crate) fn parse_choice(text: &str) -> Result<Choice, ValueError> {
     match text.parse::<Choice>().map_err(ValueError::EventKeyword)? {
         Choice::Sentence(number) if model::message::event_kind(number).is_none() => {
             Err(ValueError::EventNumber(number))
@@ -106,7 +117,7 @@ fn parse_choice(text: &str) -> Result<Choice, ValueError> {
 }
 
 /// Trims a list item, since users often type a space after the comma.
-fn trimmed(text: &str) -> Result<String, Infallible> {
+pub(crate) fn trimmed(text: &str) -> Result<String, Infallible> {
     Ok(text.trim().to_owned())
 }
 

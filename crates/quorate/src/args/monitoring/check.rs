@@ -15,7 +15,7 @@ The output lists the names of the measures.
 
 Exit status: 0 OK, 1 WARNING, 2 CRITICAL, 3 UNKNOWN.";
 
-#[derive(Args, Debug)]
+#[derive(Args, Clone, Debug)]
 pub(crate) struct Check {
     /// Check one group
     #[arg(long, value_name = "GROUP", conflicts_with = "this_node")]

@@ -1,10 +1,12 @@
 //! Arguments of `quorate events`.
 
+use crate::args::json;
 use crate::input::timestamp;
 use clap::Args;
 use jiff::Timestamp;
+use serde::Deserialize;
 
-#[derive(Args, Debug)]
+#[derive(Args, Deserialize, Clone, Debug)]
 pub(crate) struct Events {
     /// Show only events of this object: name, ID or KIND:NAME (resource:Web); a group includes its resources
     #[arg(value_name = "OBJECT")]
@@ -17,12 +19,14 @@ pub(crate) struct Events {
     pub(crate) subject: Option<String>,
     /// Show only events since this time: 2h, yesterday, 14:00, "2026-01-31 14:00+01:00" (UTC without an offset)
     #[arg(long, value_name = "TIME", value_parser = timestamp::parse, allow_hyphen_values = true)]
+    #[serde(deserialize_with = "json::timestamp")]
     pub(crate) since: Option<Timestamp>,
     /// Show only events after the one with this sequence number, to resume after an interruption
     #[arg(long, value_name = "SEQUENCE")]
     pub(crate) after: Option<u64>,
     /// Show only events up to this time
     #[arg(long, value_name = "TIME", value_parser = timestamp::parse, allow_hyphen_values = true, conflicts_with = "follow")]
+    #[serde(deserialize_with = "json::timestamp")]
     pub(crate) until: Option<Timestamp>,
     /// Show only events of this level or a higher one
     #[arg(long, value_enum, ignore_case = true, value_name = "LEVEL")]
@@ -38,11 +42,14 @@ pub(crate) struct Events {
     pub(crate) limit: Option<u32>,
 }
 
-#[derive(clap::ValueEnum, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug)]
+#[derive(clap::ValueEnum, Deserialize, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug)]
+#[serde(rename_all = "kebab-case")]
 pub(crate) enum Level {
     #[value(alias = "info")]
+    #[serde(alias = "info")]
     Information,
     #[value(alias = "warn")]
+    #[serde(alias = "warn")]
     Warning,
     Error,
 }

@@ -1,11 +1,13 @@
 //! Arguments of `quorate explain`.
 
+use crate::args::json;
 use crate::input::timestamp;
 use clap::{Args, ValueEnum};
 use jiff::Timestamp;
 use model::ObjectKind;
+use serde::Deserialize;
 
-#[derive(Args, Debug)]
+#[derive(Args, Deserialize, Clone, Debug)]
 pub(crate) struct Explain {
     /// A group, resource, node or network, by name or ID [default: the cluster]
     #[arg(value_name = "OBJECT")]
@@ -15,11 +17,13 @@ pub(crate) struct Explain {
     pub(crate) kind: Option<Kind>,
     /// Explain the state at a past time, from the recorded events: 2h, yesterday, 14:00, "2026-01-31 14:00" (UTC)
     #[arg(long, value_name = "TIME", value_parser = timestamp::parse, allow_hyphen_values = true)]
+    #[serde(deserialize_with = "json::timestamp")]
     pub(crate) at: Option<Timestamp>,
 }
 
 /// Kinds of object, in the order in which a name is looked up.
-#[derive(ValueEnum, Clone, Copy, PartialEq, Eq, Debug)]
+#[derive(ValueEnum, Deserialize, Clone, Copy, PartialEq, Eq, Debug)]
+#[serde(rename_all = "kebab-case")]
 pub(crate) enum Kind {
     Group,
     Resource,

@@ -1,8 +1,10 @@
 //! Arguments of `quorate health`.
 
 use clap::{Args, Subcommand};
+use serde::Deserialize;
 
-#[derive(Subcommand, Debug)]
+#[derive(Subcommand, Deserialize, Clone, Debug)]
+#[serde(rename_all = "kebab-case")]
 pub(crate) enum HealthCommand {
     /// List the health faults
     List,
@@ -15,7 +17,7 @@ pub(crate) enum HealthCommand {
     },
 }
 
-#[derive(Args, Debug)]
+#[derive(Args, Deserialize, Clone, Debug)]
 pub(crate) struct Fault {
     /// ID of the fault, up to 255 characters
     pub(crate) id: String,

@@ -1,9 +1,12 @@
 //! Arguments of `quorate disk`.
 
+use crate::args::json;
 use clap::{Args, Subcommand, ValueEnum};
 use model::disk_controls::is_size;
+use serde::Deserialize;
 
-#[derive(Subcommand, Debug)]
+#[derive(Subcommand, Deserialize, Clone, Debug)]
+#[serde(rename_all = "kebab-case")]
 pub(crate) enum DiskCommand {
     /// List the disks that the nodes see, what uses them, and why any cannot be clustered
     List,
@@ -16,10 +19,12 @@ pub(crate) enum DiskCommand {
         /// Mount point or logical volume to extend [default: all of them]
         volume: Option<String>,
         #[command(flatten)]
+        #[serde(flatten)]
         size: NewSize,
     },
     /// Ask the other nodes about a disk, on behalf of the resource host; fails unless the answer is yes
     #[command(hide = true)]
+    #[serde(skip)]
     AskPeers { question: PeerQuestion, subject: String },
 }
 
@@ -31,18 +36,19 @@ pub(crate) enum PeerQuestion {
     Reachable,
 }
 
-#[derive(Args, Debug)]
+#[derive(Args, Deserialize, Clone, Debug)]
 pub(crate) struct NewSize {
     /// New size of the logical volume, such as 200G or +50G [default: all free space of its volume group]
     #[arg(long, value_parser = parse_size)]
+    #[serde(deserialize_with = "json::size")]
     pub(crate) size: Option<String>,
 }
 
-fn parse_size(text: &str) -> Result<String, &'static str> {
+pub(crate) fn parse_size(text: &str) -> Result<String, &'static str> {
     is_size(text).then(|| text.to_owned()).ok_or("expected a size with a unit, such as 200G or +50G")
 }
 
-#[derive(Args, Default, Debug)]
+#[derive(Args, Deserialize, Clone, Default, Debug)]
 pub(crate) struct NewDisk {
     /// Disk ID from `quorate disk list`, or the device if it is the same on all nodes
     #[arg(required_unless_present = "all_available")]

@@ -2,7 +2,7 @@
 
 use clap::Subcommand;
 
-#[derive(Subcommand, Debug)]
+#[derive(Subcommand, Clone, Debug)]
 pub(crate) enum DrbdCommand {
     /// Make this node's replica of a disk authoritative, although another node has newer data
     ///

@@ -2,11 +2,14 @@
 
 use super::super::parse_duration;
 use super::disk::NewSize;
+use crate::args::json;
 use crate::args::workloads::resource::MaintenanceMode;
 use clap::Subcommand;
+use serde::Deserialize;
 use std::time::Duration;
 
-#[derive(Subcommand, Debug)]
+#[derive(Subcommand, Deserialize, Clone, Debug)]
+#[serde(rename_all = "kebab-case")]
 pub(crate) enum VolumeCommand {
     /// List the shared volumes, the node that serves each, and their state on every node
     List,
@@ -37,6 +40,7 @@ pub(crate) enum VolumeCommand {
         /// Volume name, such as Volume1
         volume: String,
         #[command(flatten)]
+        #[serde(flatten)]
         size: NewSize,
     },
     /// Unmount a volume on all nodes except the one that serves it, or mount it again
@@ -56,6 +60,7 @@ pub(crate) enum VolumeCommand {
         mode: MaintenanceMode,
         /// Resume writes automatically after this time; at most one hour
         #[arg(long = "for", value_name = "TIME", default_value = "1m", value_parser = parse_duration)]
+        #[serde(deserialize_with = "json::duration")]
         limit: Duration,
     },
 }

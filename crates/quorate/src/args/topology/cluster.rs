@@ -1,14 +1,17 @@
 //! Arguments of `quorate cluster`.
 
+use crate::args::json;
 use crate::args::parse_duration;
 use crate::args::properties::{Properties, Set};
 use crate::args::property_help;
 use crate::args::workloads::resource::MaintenanceMode;
 use clap::Subcommand;
 use model::ObjectKind;
+use serde::Deserialize;
 use std::time::Duration;
 
-#[derive(Subcommand, Debug)]
+#[derive(Subcommand, Deserialize, Clone, Debug)]
+#[serde(rename_all = "kebab-case")]
 pub(crate) enum ClusterCommand {
     /// Create a cluster with this machine as its only node; `quorate node add` adds more
     ///
@@ -29,6 +32,7 @@ pub(crate) enum ClusterCommand {
     #[command(after_long_help = property_help::common(ObjectKind::Cluster))]
     Set {
         #[command(flatten)]
+        #[serde(flatten)]
         set: Set,
     },
     /// Rename the cluster
@@ -105,6 +109,7 @@ pub(crate) enum ClusterCommand {
         mode: MaintenanceMode,
         /// The timeout of the devices
         #[arg(long, default_value_t = model::watchdog::DEFAULT_TIMEOUT_S, value_parser = clap::value_parser!(u32).range(1..=600))]
+        #[serde(deserialize_with = "json::in_range::<1, 600, _, _>")]
         seconds: u32,
     },
     /// Switch to a new encryption key
@@ -145,14 +150,16 @@ pub(crate) enum ClusterCommand {
     /// List the properties of the cluster with their values
     Properties {
         #[command(flatten)]
+        #[serde(flatten)]
         which: Properties,
     },
 }
 
-#[derive(clap::Args, Debug)]
+#[derive(clap::Args, Deserialize, Clone, Debug)]
 pub(crate) struct Update {
     /// Shell command that updates a node, such as "apt-get update && apt-get -y upgrade"
     #[arg(long, value_name = "COMMAND", required_unless_present_any = ["status", "cancel"], value_parser = clap::builder::NonEmptyStringValueParser::new())]
+    #[serde(deserialize_with = "json::non_empty")]
     pub(crate) command: Option<String>,
     /// Reboot each node after its update
     #[arg(long, requires = "command")]
@@ -174,9 +181,15 @@ pub(crate) struct Update {
     pub(crate) retries: u8,
     /// How long a node may take to come back from its reboot
     #[arg(long, value_name = "TIME", default_value = "15m", value_parser = parse_duration)]
+    #[serde(deserialize_with = "json::duration")]
     pub(crate) reboot_timeout: Duration,
+    /// How long the workloads of a node have to run without a failure before the update goes on
+    #[arg(long, value_name = "TIME", default_value = "10s", value_parser = parse_duration)]
+    #[serde(deserialize_with = "json::duration")]
+    pub(crate) settle_time: Duration,
     /// How long any other step may take
     #[arg(long, value_name = "TIME", default_value = "1h", value_parser = parse_duration)]
+    #[serde(deserialize_with = "json::duration")]
     pub(crate) step_timeout: Duration,
     /// Follow the current update, or show how the last one ended
     #[arg(long, conflicts_with_all = ["command", "cancel"])]

@@ -4,7 +4,7 @@ use clap::builder::NonEmptyStringValueParser;
 use clap::{Args, Subcommand};
 use std::path::PathBuf;
 
-#[derive(Subcommand, Debug)]
+#[derive(Subcommand, Clone, Debug)]
 pub(crate) enum DnsCommand {
     /// Show where the cluster registers its names, and the status of each name
     Show,
@@ -25,7 +25,7 @@ pub(crate) enum DnsCommand {
     Clear,
 }
 
-#[derive(Args, Debug)]
+#[derive(Args, Clone, Debug)]
 #[group(skip)]
 pub(crate) struct NameServer {
     /// The name server, as HOST or HOST:PORT

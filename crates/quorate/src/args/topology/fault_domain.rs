@@ -3,8 +3,10 @@
 use crate::args::properties::Properties;
 use clap::{Subcommand, ValueEnum};
 use model::FaultDomainType;
+use serde::Deserialize;
 
-#[derive(Subcommand, Debug)]
+#[derive(Subcommand, Deserialize, Clone, Debug)]
+#[serde(rename_all = "kebab-case")]
 pub(crate) enum FaultDomainCommand {
     /// List the fault domains and the nodes in them
     List,
@@ -59,11 +61,13 @@ pub(crate) enum FaultDomainCommand {
         #[arg(value_name = "DOMAIN")]
         domain: String,
         #[command(flatten)]
+        #[serde(flatten)]
         which: Properties,
     },
 }
 
-#[derive(ValueEnum, Clone, Copy, PartialEq, Eq, Debug)]
+#[derive(ValueEnum, Deserialize, Clone, Copy, PartialEq, Eq, Debug)]
+#[serde(rename_all = "kebab-case")]
 pub(crate) enum DomainType {
     /// Contains racks, chassis and nodes
     Site,

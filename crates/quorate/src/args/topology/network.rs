@@ -5,8 +5,10 @@ use crate::args::properties::{Properties, Set};
 use crate::args::property_help;
 use clap::Subcommand;
 use model::ObjectKind;
+use serde::Deserialize;
 
-#[derive(Subcommand, Debug)]
+#[derive(Subcommand, Deserialize, Clone, Debug)]
+#[serde(rename_all = "kebab-case")]
 pub(crate) enum NetworkCommand {
     /// List the networks
     List,
@@ -27,6 +29,7 @@ pub(crate) enum NetworkCommand {
         /// Name or ID
         network: String,
         #[command(flatten)]
+        #[serde(flatten)]
         properties: Set,
     },
     /// List the properties of a network with their values
@@ -34,6 +37,7 @@ pub(crate) enum NetworkCommand {
         /// Name or ID
         network: String,
         #[command(flatten)]
+        #[serde(flatten)]
         which: Properties,
     },
     /// Manage network interfaces, which connect nodes to networks
@@ -41,10 +45,12 @@ pub(crate) enum NetworkCommand {
     Interface(NetworkInterfaceCommand),
     /// Manage the DNS registration of Network Names
     #[command(subcommand)]
+    #[serde(skip)]
     Dns(DnsCommand),
 }
 
-#[derive(Subcommand, Debug)]
+#[derive(Subcommand, Deserialize, Clone, Debug)]
+#[serde(rename_all = "kebab-case")]
 pub(crate) enum NetworkInterfaceCommand {
     /// List the network interfaces
     List,
@@ -59,6 +65,7 @@ pub(crate) enum NetworkInterfaceCommand {
         /// Name or ID
         interface: String,
         #[command(flatten)]
+        #[serde(flatten)]
         properties: Set,
     },
     /// List the properties of a network interface with their values
@@ -66,6 +73,7 @@ pub(crate) enum NetworkInterfaceCommand {
         /// Name or ID
         interface: String,
         #[command(flatten)]
+        #[serde(flatten)]
         which: Properties,
     },
 }

@@ -5,6 +5,7 @@ use crate::args::properties::{Properties, Set};
 use crate::args::property_help;
 use clap::{Args, Subcommand, ValueEnum};
 use model::ObjectKind;
+use serde::Deserialize;
 use std::path::PathBuf;
 
 const ADD_EXAMPLES: &str = "\
@@ -12,7 +13,8 @@ Examples:
   quorate node add n2 --address 10.0.0.2 --code K7QF-2MPA-XWZ3-LD5T
   quorate node add n2 --address 10.0.0.2:3343 --settings n2.toml     then start the service manually";
 
-#[derive(Subcommand, Debug)]
+#[derive(Subcommand, Deserialize, Clone, Debug)]
+#[serde(rename_all = "kebab-case")]
 pub(crate) enum NodeCommand {
     /// List the nodes
     List,
@@ -104,6 +106,7 @@ pub(crate) enum NodeCommand {
         /// Name or ID
         node: String,
         #[command(flatten)]
+        #[serde(flatten)]
         options: PauseOptions,
     },
     /// Pause a node and move its groups to other nodes
@@ -111,6 +114,7 @@ pub(crate) enum NodeCommand {
         /// Name or ID
         node: String,
         #[command(flatten)]
+        #[serde(flatten)]
         options: DrainOptions,
     },
     /// Resume a paused node
@@ -174,6 +178,7 @@ pub(crate) enum NodeCommand {
         /// Name or ID
         node: String,
         #[command(flatten)]
+        #[serde(flatten)]
         set: Set,
     },
     /// List the properties of a node with their values
@@ -181,20 +186,22 @@ pub(crate) enum NodeCommand {
         /// Name or ID
         node: String,
         #[command(flatten)]
+        #[serde(flatten)]
         which: Properties,
     },
 }
 
-#[derive(Args, Debug)]
+#[derive(Args, Deserialize, Clone, Debug)]
 pub(crate) struct PauseOptions {
     /// Move its groups to other nodes
     #[arg(long)]
     pub(crate) drain: bool,
     #[command(flatten)]
+    #[serde(flatten)]
     pub(crate) options: DrainOptions,
 }
 
-#[derive(Args, Debug)]
+#[derive(Args, Deserialize, Clone, Debug)]
 pub(crate) struct DrainOptions {
     /// Name or ID of the node to move the groups to [default: chosen by the cluster]
     #[arg(long, value_name = "NODE")]
@@ -220,7 +227,8 @@ impl DrainOptions {
     }
 }
 
-#[derive(ValueEnum, Clone, Copy, PartialEq, Eq, Debug)]
+#[derive(ValueEnum, Deserialize, Clone, Copy, PartialEq, Eq, Debug)]
+#[serde(rename_all = "kebab-case")]
 pub(crate) enum Failback {
     /// No groups
     None,

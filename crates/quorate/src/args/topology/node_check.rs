@@ -1,8 +1,10 @@
 //! Arguments of `quorate node-check`.
 
 use clap::{Args, Subcommand};
+use serde::Deserialize;
 
-#[derive(Subcommand, Debug)]
+#[derive(Subcommand, Deserialize, Clone, Debug)]
+#[serde(rename_all = "kebab-case")]
 pub(crate) enum NodeCheckCommand {
     /// List the checks, and the nodes on which they fail
     List,
@@ -22,11 +24,12 @@ pub(crate) enum NodeCheckCommand {
     },
 }
 
-#[derive(Args, Debug)]
+#[derive(Args, Deserialize, Clone, Debug)]
 pub(crate) struct Definition {
     /// Name of the check
     pub(crate) check: String,
     #[command(flatten)]
+    #[serde(flatten)]
     pub(crate) probe: Probe,
     /// The user who runs the command [default: that of the service]
     #[arg(long, value_name = "USER")]
@@ -35,10 +38,11 @@ pub(crate) struct Definition {
     #[arg(long, value_name = "yes|no", num_args = 0..=1, require_equals = true, default_missing_value = "yes")]
     pub(crate) invert: Option<String>,
     #[command(flatten)]
+    #[serde(flatten)]
     pub(crate) timing: Timing,
 }
 
-#[derive(Args, Debug)]
+#[derive(Args, Deserialize, Clone, Debug)]
 #[group(multiple = false)]
 pub(crate) struct Probe {
     /// A shell command that has to exit with status 0
@@ -61,7 +65,7 @@ pub(crate) struct Probe {
     pub(crate) ping: Option<String>,
 }
 
-#[derive(Args, Clone, Debug)]
+#[derive(Args, Deserialize, Clone, Debug)]
 pub(crate) struct Timing {
     /// Time between probes, such as 500ms or 2s [default: 1s]
     #[arg(long, value_name = "TIME")]

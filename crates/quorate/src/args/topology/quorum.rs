@@ -1,9 +1,11 @@
 //! Arguments of `quorate quorum`.
 
 use clap::{Args, Subcommand};
+use serde::Deserialize;
 use std::path::PathBuf;
 
-#[derive(Subcommand, Debug)]
+#[derive(Subcommand, Deserialize, Clone, Debug)]
+#[serde(rename_all = "kebab-case")]
 pub(crate) enum QuorumCommand {
     /// Show the voters, the number of votes needed, and which failures would lose quorum
     Show,
@@ -31,7 +33,7 @@ pub(crate) enum QuorumCommand {
     },
 }
 
-#[derive(Args, Debug)]
+#[derive(Args, Deserialize, Clone, Debug)]
 #[group(skip)]
 pub(crate) struct Witness {
     /// A shared directory that every node mounts at this path

@@ -5,8 +5,10 @@ use crate::args::property_help;
 use clap::{Subcommand, ValueEnum};
 use model::AffinityType;
 use model::ObjectKind;
+use serde::Deserialize;
 
-#[derive(Subcommand, Debug)]
+#[derive(Subcommand, Deserialize, Clone, Debug)]
+#[serde(rename_all = "kebab-case")]
 pub(crate) enum AffinityCommand {
     /// List the affinity rules
     List,
@@ -54,6 +56,7 @@ pub(crate) enum AffinityCommand {
         #[arg(value_name = "RULE")]
         rule: String,
         #[command(flatten)]
+        #[serde(flatten)]
         set: Set,
     },
     /// List the properties of an affinity rule with their values
@@ -61,11 +64,13 @@ pub(crate) enum AffinityCommand {
         #[arg(value_name = "RULE")]
         rule: String,
         #[command(flatten)]
+        #[serde(flatten)]
         which: Properties,
     },
 }
 
-#[derive(ValueEnum, Clone, Copy, PartialEq, Eq, Debug)]
+#[derive(ValueEnum, Deserialize, Clone, Copy, PartialEq, Eq, Debug)]
+#[serde(rename_all = "kebab-case")]
 pub(crate) enum RuleType {
     /// All groups on the same node
     SameNode,

@@ -6,8 +6,10 @@ use crate::args::properties::{Properties, Set};
 use crate::args::property_help;
 use clap::{Args, Subcommand};
 use model::ObjectKind;
+use serde::Deserialize;
 
-#[derive(Subcommand, Debug)]
+#[derive(Subcommand, Deserialize, Clone, Debug)]
+#[serde(rename_all = "kebab-case")]
 pub(crate) enum GroupCommand {
     /// List the groups
     List,
@@ -47,6 +49,7 @@ pub(crate) enum GroupCommand {
         /// Name or ID
         group: String,
         #[command(flatten)]
+        #[serde(flatten)]
         set: Set,
     },
     /// List the properties of a group with their values
@@ -54,6 +57,7 @@ pub(crate) enum GroupCommand {
         /// Name or ID
         group: String,
         #[command(flatten)]
+        #[serde(flatten)]
         which: Properties,
     },
     /// Bring one or more groups online
@@ -65,6 +69,7 @@ pub(crate) enum GroupCommand {
         #[arg(long, value_name = "NODE")]
         node: Option<String>,
         #[command(flatten)]
+        #[serde(flatten)]
         options: OnlineOptions,
     },
     /// Take a group offline
@@ -76,6 +81,14 @@ pub(crate) enum GroupCommand {
         #[arg(long)]
         ignore_locked: bool,
     },
+    /// Take a group offline, and bring it online again
+    ///
+    /// If you interrupt the command in between, the group stays offline. Copies restart one at a time instead.
+    Restart {
+        /// Names or IDs
+        #[arg(required = true, value_name = "GROUP")]
+        groups: Vec<String>,
+    },
     /// Move a group to another node
     Move {
         /// Name or ID
@@ -83,6 +96,7 @@ pub(crate) enum GroupCommand {
         /// Name or ID of the target node [default: chosen by the cluster]
         node: Option<String>,
         #[command(flatten)]
+        #[serde(flatten)]
         options: MoveOptions,
     },
     /// Cancel a move that is in progress or queued
@@ -138,6 +152,7 @@ pub(crate) enum GroupCommand {
         /// Name or ID
         group: String,
         #[command(flatten)]
+        #[serde(flatten)]
         change: GroupDependencyChange,
     },
     /// Show or set the preferred owners, in order
@@ -152,7 +167,7 @@ pub(crate) enum GroupCommand {
     },
 }
 
-#[derive(Args, Debug)]
+#[derive(Args, Deserialize, Clone, Debug)]
 pub(crate) struct OnlineOptions {
     /// Use the node that the cluster prefers
     #[arg(long, conflicts_with = "node")]
@@ -165,7 +180,7 @@ pub(crate) struct OnlineOptions {
     pub(crate) ignore_affinity: bool,
 }
 
-#[derive(Args, Default, Debug)]
+#[derive(Args, Deserialize, Clone, Default, Debug)]
 pub(crate) struct MoveOptions {
     /// If the move is not possible now, keep retrying until it succeeds or is cancelled
     #[arg(long, conflicts_with = "ignore_locked")]

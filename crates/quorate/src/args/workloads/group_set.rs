@@ -4,8 +4,10 @@ use crate::args::properties::{Properties, Set};
 use crate::args::property_help;
 use clap::{Args, Subcommand};
 use model::ObjectKind;
+use serde::Deserialize;
 
-#[derive(Subcommand, Debug)]
+#[derive(Subcommand, Deserialize, Clone, Debug)]
+#[serde(rename_all = "kebab-case")]
 pub(crate) enum GroupSetCommand {
     /// List the group sets
     List,
@@ -54,6 +56,7 @@ pub(crate) enum GroupSetCommand {
         /// Name or ID
         set: String,
         #[command(flatten)]
+        #[serde(flatten)]
         properties: Set,
     },
     /// List the properties of a group set with their values
@@ -61,6 +64,7 @@ pub(crate) enum GroupSetCommand {
         /// Name or ID
         set: String,
         #[command(flatten)]
+        #[serde(flatten)]
         which: Properties,
     },
     /// Show or change the sets that the groups of a set start after
@@ -71,11 +75,12 @@ pub(crate) enum GroupSetCommand {
         /// Name or ID
         set: String,
         #[command(flatten)]
+        #[serde(flatten)]
         change: SetDependencyChange,
     },
 }
 
-#[derive(Args, Debug)]
+#[derive(Args, Deserialize, Clone, Debug)]
 #[group(multiple = false)]
 pub(crate) struct SetDependencyChange {
     /// Also start after this set (name or ID)
@@ -93,7 +98,7 @@ pub(crate) struct SetDependencyChange {
 }
 
 /// Arguments of `quorate group depend`.
-#[derive(Args, Debug)]
+#[derive(Args, Deserialize, Clone, Debug)]
 #[group(multiple = false)]
 pub(crate) struct GroupDependencyChange {
     /// Also start after this group (name or ID)

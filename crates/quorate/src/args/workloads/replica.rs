@@ -1,8 +1,10 @@
 //! Arguments of `quorate replica`.
 
 use clap::Subcommand;
+use serde::Deserialize;
 
-#[derive(Subcommand, Debug)]
+#[derive(Subcommand, Deserialize, Clone, Debug)]
+#[serde(rename_all = "kebab-case")]
 pub(crate) enum ReplicaCommand {
     /// List the replicas with their roles, timelines and lag
     List,

@@ -1,10 +1,13 @@
 //! Arguments of `quorate resource`.
 
+use crate::args::json;
 use crate::args::properties::{Assignment, Properties, Set, parse_assignment};
 use crate::args::property_help;
 use clap::{Args, Subcommand, ValueEnum};
+use serde::Deserialize;
 
-#[derive(Subcommand, Debug)]
+#[derive(Subcommand, Deserialize, Clone, Debug)]
+#[serde(rename_all = "kebab-case")]
 pub(crate) enum ResourceCommand {
     /// List the resources
     List {
@@ -31,6 +34,7 @@ pub(crate) enum ResourceCommand {
         separate_monitor: bool,
         /// Initial properties, as for `quorate resource set`
         #[arg(value_name = "PROPERTY=VALUE", value_parser = parse_assignment)]
+        #[serde(deserialize_with = "json::assignments")]
         properties: Vec<Assignment>,
     },
     /// Delete an offline resource
@@ -51,6 +55,7 @@ pub(crate) enum ResourceCommand {
         /// Name or ID
         resource: String,
         #[command(flatten)]
+        #[serde(flatten)]
         set: Set,
     },
     /// List the properties of a resource with their values
@@ -58,6 +63,7 @@ pub(crate) enum ResourceCommand {
         /// Name or ID
         resource: String,
         #[command(flatten)]
+        #[serde(flatten)]
         which: Properties,
     },
     /// Bring a resource online, after the resources it depends on
@@ -66,6 +72,7 @@ pub(crate) enum ResourceCommand {
         #[arg(required = true, value_name = "RESOURCE")]
         resources: Vec<String>,
         #[command(flatten)]
+        #[serde(flatten)]
         options: OnlineOptions,
     },
     /// Take a resource offline, after the resources that depend on it; also aborts a hung start
@@ -74,6 +81,7 @@ pub(crate) enum ResourceCommand {
         #[arg(required = true, value_name = "RESOURCE")]
         resources: Vec<String>,
         #[command(flatten)]
+        #[serde(flatten)]
         options: OfflineOptions,
     },
     /// Show a resource's output from all nodes
@@ -128,6 +136,7 @@ pub(crate) enum ResourceCommand {
         /// Name or ID
         resource: String,
         #[command(flatten)]
+        #[serde(flatten)]
         change: DependencyChange,
     },
     /// Show or change the possible owners of a resource
@@ -150,6 +159,7 @@ pub(crate) enum ResourceCommand {
         /// Name or ID
         resource: String,
         #[command(flatten)]
+        #[serde(flatten)]
         change: CheckpointChange,
     },
     /// Move a resource to another group, together with all resources linked to it by dependencies
@@ -161,13 +171,14 @@ pub(crate) enum ResourceCommand {
     },
 }
 
-#[derive(Clone, Copy, PartialEq, Eq, ValueEnum, Debug)]
+#[derive(Clone, Deserialize, Copy, PartialEq, Eq, ValueEnum, Debug)]
+#[serde(rename_all = "kebab-case")]
 pub(crate) enum MaintenanceMode {
     On,
     Off,
 }
 
-#[derive(Args, Debug)]
+#[derive(Args, Deserialize, Clone, Debug)]
 #[group(multiple = false)]
 pub(crate) struct DependencyChange {
     /// Also depend on this resource (name or ID)
@@ -187,7 +198,7 @@ pub(crate) struct DependencyChange {
     pub(crate) check: Option<String>,
 }
 
-#[derive(Args, Debug)]
+#[derive(Args, Deserialize, Clone, Debug)]
 #[group(multiple = false)]
 pub(crate) struct CheckpointChange {
     /// Add this file (absolute path) or this key of the cluster database
@@ -201,7 +212,7 @@ pub(crate) struct CheckpointChange {
     pub(crate) list: bool,
 }
 
-#[derive(Args, Debug)]
+#[derive(Args, Deserialize, Clone, Debug)]
 pub(crate) struct OnlineOptions {
     /// Do not change the persistent state; after a failover, the previous state applies
     #[arg(long)]
@@ -220,7 +231,7 @@ pub(crate) struct OnlineOptions {
     pub(crate) needed_for_quorum: bool,
 }
 
-#[derive(Args, Debug)]
+#[derive(Args, Deserialize, Clone, Debug)]
 pub(crate) struct OfflineOptions {
     /// Kill the resource instead of stopping it gracefully
     #[arg(long)]

@@ -1,11 +1,14 @@
 //! Arguments of `quorate resource-type`.
 
+use crate::args::json;
 use crate::args::properties::{Assignment, Properties, Set, parse_assignment};
 use crate::args::property_help;
 use clap::Subcommand;
 use model::ObjectKind;
+use serde::Deserialize;
 
-#[derive(Subcommand, Debug)]
+#[derive(Subcommand, Deserialize, Clone, Debug)]
+#[serde(rename_all = "kebab-case")]
 pub(crate) enum ResourceTypeCommand {
     /// List the resource types
     List {
@@ -27,6 +30,7 @@ pub(crate) enum ResourceTypeCommand {
         name: Option<String>,
         /// Properties of the test resource
         #[arg(value_name = "PROPERTY=VALUE", value_parser = parse_assignment)]
+        #[serde(deserialize_with = "json::assignments")]
         properties: Vec<Assignment>,
     },
     /// Show a resource type
@@ -62,6 +66,7 @@ pub(crate) enum ResourceTypeCommand {
         #[arg(value_name = "TYPE")]
         type_name: String,
         #[command(flatten)]
+        #[serde(flatten)]
         set: Set,
     },
     /// List the properties of a resource type with their values
@@ -69,6 +74,7 @@ pub(crate) enum ResourceTypeCommand {
         #[arg(value_name = "TYPE")]
         type_name: String,
         #[command(flatten)]
+        #[serde(flatten)]
         which: Properties,
     },
 }

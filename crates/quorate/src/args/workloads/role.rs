@@ -1,23 +1,39 @@
 //! Arguments of `quorate role`.
 
 use crate::args::ValueError;
+use crate::args::json;
 use crate::args::properties::{Assignment, parse_assignment};
 use crate::args::topology::node_check::Timing;
 use clap::builder::{ArgPredicate, Resettable};
 use clap::{Arg, Args, Subcommand, ValueEnum};
+pub(crate) use client::role::Address;
+use serde::Deserialize;
 use std::net::IpAddr;
 
-#[derive(Subcommand, Debug)]
+#[derive(Subcommand, Deserialize, Clone, Debug)]
+#[serde(rename_all = "kebab-case")]
+#[expect(clippy::large_enum_variant, reason = "there is one value for each run")]
 pub(crate) enum RoleCommand {
     /// Create a group with everything a role needs, and bring it online
     ///
-    /// Creates the group, its address, name and disk, its workload, and the dependencies between them. If any step is
-    /// refused, everything is rolled back.
+    /// Creates the group, its address, name and disk, its workload, and the dependencies between them, as one change.
+    /// With --dry-run, only shows what would be created.
     #[command(subcommand)]
     Create(RoleKind),
+    /// List the roles, each by its main group
+    List,
+    /// Delete a role with its groups, resources and node checks; its data and its secrets stay
+    Delete {
+        /// Name or ID of its main group
+        role: String,
+        /// Stop the role first if it is running
+        #[arg(long)]
+        force: bool,
+    },
 }
 
-#[derive(Subcommand, Clone, Debug)]
+#[derive(Subcommand, Deserialize, Clone, Debug)]
+#[serde(rename_all = "kebab-case")]
 pub(crate) enum RoleKind {
     /// Create a role for an address that goes to a healthy node, as with keepalived
     Address(FloatingAddress),
@@ -37,90 +53,142 @@ pub(crate) enum RoleKind {
     VirtualMachine(VirtualMachine),
 }
 
-#[derive(Args, Clone, Debug)]
+impl RoleKind {
+    pub(crate) fn role(&self) -> &Role {
+        match self {
+            RoleKind::Address(FloatingAddress { role, .. })
+            | RoleKind::Application(Application { role, .. })
+            | RoleKind::Service(Service { role, .. })
+            | RoleKind::Script(Script { role, .. })
+            | RoleKind::Container(Container { role, .. })
+            | RoleKind::Database(Database { role, .. })
+            | RoleKind::FileServer(FileServer { role, .. })
+            | RoleKind::VirtualMachine(VirtualMachine { role, .. }) => role,
+        }
+    }
+
+    /// Returns `None` for a virtual machine, which has its own addresses.
+    pub(crate) fn clients(&self) -> Option<&ClientAccess> {
+        match self {
+            RoleKind::Address(FloatingAddress { clients, .. })
+            | RoleKind::Application(Application { clients, .. })
+            | RoleKind::Service(Service { clients, .. })
+            | RoleKind::Script(Script { clients, .. })
+            | RoleKind::Container(Container { clients, .. })
+            | RoleKind::Database(Database { clients, .. })
+            | RoleKind::FileServer(FileServer { clients, .. }) => Some(clients),
+            RoleKind::VirtualMachine(_) => None,
+        }
+    }
+}
+
+#[derive(Args, Deserialize, Clone, Debug)]
 #[command(mut_arg("address", |arg| arg.required(true)))]
 pub(crate) struct FloatingAddress {
     #[command(flatten)]
+    #[serde(flatten)]
     pub(crate) role: Role,
     #[command(flatten)]
+    #[serde(flatten)]
     pub(crate) clients: ClientAccess,
     /// What a node has to pass: an http URL, tcp:HOST:PORT, process:NAME, link:INTERFACE, ping:HOST or a command
     #[arg(long, value_name = "PROBE", value_parser = parse_non_empty)]
+    #[serde(deserialize_with = "json::non_empty")]
     pub(crate) check: Vec<String>,
     #[command(flatten)]
+    #[serde(flatten)]
     pub(crate) timing: Timing,
     /// Run this systemd unit on every node, and keep the address on a node where it runs
     #[arg(long, value_name = "UNIT", value_parser = parse_non_empty)]
+    #[serde(deserialize_with = "json::non_empty")]
     pub(crate) service: Option<String>,
     /// Like --service, for a program that runs in the foreground
     #[arg(long, value_name = "LINE", value_parser = parse_non_empty, conflicts_with = "service")]
+    #[serde(deserialize_with = "json::non_empty")]
     pub(crate) command: Option<String>,
     /// A shell command for the node that gets the address
     #[arg(long, value_name = "LINE", value_parser = parse_non_empty)]
+    #[serde(deserialize_with = "json::non_empty")]
     pub(crate) on_active: Option<String>,
     /// A shell command for a node that loses the address, or starts without it
     #[arg(long, value_name = "LINE", value_parser = parse_non_empty)]
+    #[serde(deserialize_with = "json::non_empty")]
     pub(crate) on_standby: Option<String>,
 }
 
-#[derive(Args, Clone, Debug)]
+#[derive(Args, Deserialize, Clone, Debug)]
 pub(crate) struct Application {
     #[command(flatten)]
+    #[serde(flatten)]
     pub(crate) role: Role,
     #[command(flatten)]
+    #[serde(flatten)]
     pub(crate) clients: ClientAccess,
     /// The program and its arguments
     #[arg(long, value_name = "LINE", value_parser = parse_non_empty)]
+    #[serde(deserialize_with = "json::non_empty")]
     pub(crate) command: String,
     /// Working directory [default: the --mount directory, or one of its own]
     #[arg(long, value_name = "DIR", value_parser = parse_absolute_path)]
+    #[serde(deserialize_with = "json::absolute_path")]
     pub(crate) directory: Option<String>,
 }
 
-#[derive(Args, Clone, Debug)]
+#[derive(Args, Deserialize, Clone, Debug)]
 pub(crate) struct Service {
     #[command(flatten)]
+    #[serde(flatten)]
     pub(crate) role: Role,
     #[command(flatten)]
+    #[serde(flatten)]
     pub(crate) clients: ClientAccess,
     /// The systemd unit, such as nginx [default: the name of the role]
     #[arg(long, value_name = "UNIT")]
     pub(crate) service: Option<String>,
 }
 
-#[derive(Args, Clone, Debug)]
+#[derive(Args, Deserialize, Clone, Debug)]
 pub(crate) struct Script {
     #[command(flatten)]
+    #[serde(flatten)]
     pub(crate) role: Role,
     #[command(flatten)]
+    #[serde(flatten)]
     pub(crate) clients: ClientAccess,
     /// Path of the script, which must be the same on every node
     #[arg(long, value_name = "FILE", value_parser = parse_absolute_path)]
+    #[serde(deserialize_with = "json::absolute_path")]
     pub(crate) script: String,
 }
 
-#[derive(Args, Clone, Debug)]
+#[derive(Args, Deserialize, Clone, Debug)]
 pub(crate) struct Container {
     #[command(flatten)]
+    #[serde(flatten)]
     pub(crate) role: Role,
     #[command(flatten)]
+    #[serde(flatten)]
     pub(crate) clients: ClientAccess,
     /// The image, such as docker.io/library/redis:7
     #[arg(long, value_name = "IMAGE", value_parser = parse_non_empty)]
+    #[serde(deserialize_with = "json::non_empty")]
     pub(crate) image: String,
     /// The command and its arguments [default: the image's command]
     #[arg(long, value_name = "LINE")]
     pub(crate) command: Option<String>,
 }
 
-#[derive(Args, Clone, Debug)]
+#[derive(Args, Deserialize, Clone, Debug)]
 pub(crate) struct Database {
     #[command(flatten)]
+    #[serde(flatten)]
     pub(crate) role: Role,
     #[command(flatten)]
+    #[serde(flatten)]
     pub(crate) clients: ClientAccess,
     /// Run this many servers with streaming replication, each on the local disk of a node
     #[arg(long, value_name = "N", value_parser = clap::value_parser!(u8).range(2..=9), conflicts_with_all = ["disk", "mount"])]
+    #[serde(deserialize_with = "json::in_range::<2, 9, _, _>")]
     pub(crate) replicas: Option<u8>,
     /// The nodes of the replicas [default: the owner, and the first of the others]
     #[arg(long, value_name = "NODE,...", value_delimiter = ',', requires = "replicas")]
@@ -130,16 +198,20 @@ pub(crate) struct Database {
     pub(crate) commit: Option<CommitMode>,
     /// An address for clients that only read, on a standby if there is one
     #[arg(long, value_name = "ADDRESS", value_parser = parse_address, requires = "replicas")]
+    #[serde(deserialize_with = "json::address")]
     pub(crate) read_address: Vec<Address>,
     /// Data directory [default: the --mount directory; with --replicas, /var/lib/postgresql/NAME]
     #[arg(long, value_name = "DIR", value_parser = parse_absolute_path, required_unless_present_any = ["mount", "replicas"])]
+    #[serde(deserialize_with = "json::absolute_path")]
     pub(crate) data: Option<String>,
     /// Path of postgresql.conf [default: the one in the data directory, or else Debian's]
     #[arg(long, value_name = "FILE", value_parser = parse_absolute_path)]
+    #[serde(deserialize_with = "json::absolute_path")]
     pub(crate) config: Option<String>,
 }
 
-#[derive(ValueEnum, Clone, Copy, PartialEq, Eq, Debug)]
+#[derive(ValueEnum, Deserialize, Clone, Copy, PartialEq, Eq, Debug)]
+#[serde(rename_all = "kebab-case")]
 pub(crate) enum CommitMode {
     /// Wait for a standby, so that every commit is on two machines
     Strict,
@@ -147,11 +219,13 @@ pub(crate) enum CommitMode {
     Available,
 }
 
-#[derive(Args, Clone, Debug)]
+#[derive(Args, Deserialize, Clone, Debug)]
 pub(crate) struct FileServer {
     #[command(flatten)]
+    #[serde(flatten)]
     pub(crate) role: Role,
     #[command(flatten)]
+    #[serde(flatten)]
     pub(crate) clients: ClientAccess,
     /// A directory to share, and its share name [default: the name of the directory]
     #[arg(long, required = true, value_name = "[NAME=]DIR")]
@@ -164,7 +238,8 @@ pub(crate) struct FileServer {
     pub(crate) client: Vec<String>,
 }
 
-#[derive(ValueEnum, Clone, Copy, PartialEq, Eq, Debug)]
+#[derive(ValueEnum, Deserialize, Clone, Copy, PartialEq, Eq, Debug)]
+#[serde(rename_all = "kebab-case")]
 pub(crate) enum Protocol {
     /// For Windows and other clients; users log in with passwords
     Smb,
@@ -172,16 +247,19 @@ pub(crate) enum Protocol {
     Nfs,
 }
 
-#[derive(Args, Clone, Debug)]
+#[derive(Args, Deserialize, Clone, Debug)]
 #[command(mut_args = relax_for_domain)]
 pub(crate) struct VirtualMachine {
     #[command(flatten)]
+    #[serde(flatten)]
     pub(crate) role: Role,
     /// Take over this domain, which is shut off, from the libvirt of this node
     #[arg(long, value_name = "DOMAIN", value_parser = parse_non_empty, conflicts_with_all = ["image", "memory", "processors", "bridge"])]
+    #[serde(deserialize_with = "json::non_empty")]
     pub(crate) domain: Option<String>,
     /// Disk image or device, at the same path on every node
     #[arg(long, value_name = "FILE", value_parser = parse_absolute_path, required_unless_present = "domain")]
+    #[serde(deserialize_with = "json::absolute_path")]
     pub(crate) image: Option<String>,
     /// Memory in MB
     #[arg(long, value_name = "MB", default_value_t = 1024)]
@@ -208,19 +286,22 @@ fn relax_for_domain(arg: Arg) -> Arg {
 }
 
 /// Arguments common to all kinds of role.
-#[derive(Args, Clone, Debug)]
+#[derive(Args, Deserialize, Clone, Debug)]
 #[group(skip)]
 pub(crate) struct Role {
     /// Name of the role, used for its group and as the prefix of its resource names
+    #[serde(deserialize_with = "json::or_default")]
     pub(crate) name: String,
     /// Additional properties of the workload, as for `quorate resource set`
     #[arg(value_name = "PROPERTY=VALUE", value_parser = parse_assignment)]
+    #[serde(deserialize_with = "json::assignments")]
     pub(crate) properties: Vec<Assignment>,
     /// Stable ID of a disk that moves with the role
     #[arg(long, value_name = "ID", requires = "mount", help_heading = "Role")]
     pub(crate) disk: Option<String>,
     /// Mount point of the disk
     #[arg(long, value_name = "DIR", value_parser = parse_absolute_path, requires = "disk", help_heading = "Role")]
+    #[serde(deserialize_with = "json::absolute_path")]
     pub(crate) mount: Option<String>,
     /// Name or ID of the node to start on [default: the node that handles the request]
     #[arg(long, value_name = "NODE", help_heading = "Role")]
@@ -228,35 +309,27 @@ pub(crate) struct Role {
     /// Leave the role offline
     #[arg(long, help_heading = "Role")]
     pub(crate) offline: bool,
-    /// Only show what would be created
-    #[arg(long, help_heading = "Role")]
-    pub(crate) dry_run: bool,
 }
 
 /// The addresses and network name by which clients reach a role.
-#[derive(Args, Clone, Debug)]
+#[derive(Args, Deserialize, Clone, Debug)]
 #[group(skip)]
 pub(crate) struct ClientAccess {
     /// An address that moves with the role, such as 10.0.0.80 or 10.0.0.80/24
     #[arg(long, value_name = "ADDRESS", value_parser = parse_address, help_heading = "Role")]
+    #[serde(deserialize_with = "json::address")]
     pub(crate) address: Vec<Address>,
     /// A network name for the role
     #[arg(long, value_name = "NAME", requires = "address", help_heading = "Role")]
     pub(crate) network_name: Option<String>,
 }
 
-#[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub(crate) struct Address {
-    pub(crate) address: IpAddr,
-    pub(crate) prefix: Option<u8>,
-}
-
-fn parse_non_empty(text: &str) -> Result<String, ValueError> {
+pub(crate) fn parse_non_empty(text: &str) -> Result<String, ValueError> {
     if text.trim().is_empty() { Err(ValueError::Empty) } else { Ok(text.to_owned()) }
 }
 
 /// Requires an absolute path, because the nodes do not resolve it against the user's working directory.
-fn parse_absolute_path(text: &str) -> Result<String, ValueError> {
+pub(crate) fn parse_absolute_path(text: &str) -> Result<String, ValueError> {
     if text.starts_with('/') { Ok(text.to_owned()) } else { Err(ValueError::RelativePath) }
 }
 
@@ -267,7 +340,7 @@ pub(crate) fn parse_address(text: &str) -> Result<Address, ValueError> {
     let prefix = prefix.map(|prefix| prefix.parse().ok().filter(|bits| (1..=prefix_max).contains(bits)));
     match prefix {
         Some(None) => Err(ValueError::PrefixLength { max: prefix_max }),
-        prefix => Ok(Address { address, prefix: prefix.flatten() }),
+        prefix => Ok(Address::new(address, prefix.flatten())),
     }
 }
 

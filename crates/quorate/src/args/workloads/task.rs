@@ -1,9 +1,12 @@
 //! Arguments of `quorate task`.
 
+use crate::args::json;
 use crate::args::properties::{Assignment, parse_assignment};
 use clap::Subcommand;
+use serde::Deserialize;
 
-#[derive(Subcommand, Debug)]
+#[derive(Subcommand, Deserialize, Clone, Debug)]
+#[serde(rename_all = "kebab-case")]
 pub(crate) enum TaskCommand {
     /// List the tasks with their last results
     List,
@@ -27,6 +30,22 @@ pub(crate) enum TaskCommand {
         group: Option<String>,
         /// Further properties, such as User=backup or RunTimeout=1h
         #[arg(value_name = "PROPERTY=VALUE", value_parser = parse_assignment)]
+        #[serde(deserialize_with = "json::assignments")]
+        properties: Vec<Assignment>,
+    },
+    /// Change the schedule, the command or other properties of a task
+    Set {
+        /// Name or ID
+        task: String,
+        /// When it runs, as in a crontab
+        #[arg(long, value_name = "TIMES")]
+        schedule: Option<String>,
+        /// Command line, which /bin/sh runs
+        #[arg(long, value_name = "LINE")]
+        command: Option<String>,
+        /// Further properties, such as User=backup or RunTimeout=1h
+        #[arg(value_name = "PROPERTY=VALUE", value_parser = parse_assignment)]
+        #[serde(deserialize_with = "json::assignments")]
         properties: Vec<Assignment>,
     },
     /// Run a task now, and wait for its result

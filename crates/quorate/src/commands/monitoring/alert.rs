@@ -4,6 +4,7 @@ use super::super::Session;
 use super::events::{find_subject, subject_of_kind};
 use crate::args::monitoring::alert::{AlertCommand as Arguments, AlertFilter, DeliveryOptions};
 use crate::exit_status::Failure;
+use crate::outcome::Outcome;
 use crate::render;
 use crate::shell;
 use crate::view::{AlertView, DeliveryView};
@@ -18,7 +19,7 @@ const DEFAULT_DELIVERIES_MAX: u32 = 10;
 /// Timeout for `alert test`. A delivery takes at most half of this.
 const TEST_TIMEOUT: Duration = Duration::from_secs(60);
 
-pub(crate) async fn run(session: &Session<'_>, command: Arguments) -> Result<(), Failure> {
+pub(crate) async fn run(session: &Session<'_>, command: Arguments) -> Result<Outcome, Failure> {
     let client = &session.client;
     match command {
         Arguments::List => {
@@ -26,16 +27,16 @@ pub(crate) async fn run(session: &Session<'_>, command: Arguments) -> Result<(),
             for alert in client.alerts().await? {
                 views.push(view(session, alert).await);
             }
-            session.output.print_result(&views, |page| render::alert_list(page, &views));
+            Ok(Outcome::new(views, |views, page| render::alert_list(page, views)))
         }
-        Arguments::Show { alert } => return show(session, &alert).await,
+        Arguments::Show { alert } => show(session, &alert).await,
         Arguments::Create { alert, events, way } => {
             let about = resolve_objects(session, &events.about).await?;
             let on = if events.on.is_empty() { vec![Choice::Warnings] } else { events.on };
             let at_most = events.at_most.unwrap_or(DEFAULT_DELIVERIES_MAX);
             let way = delivery_method(way, None).map_err(|why| usage_error(why, "create"))?;
             client.create_alert(Alert { name: alert.clone(), enabled: true, on, about, at_most, way }).await?;
-            return show(session, &alert).await;
+            show(session, &alert).await
         }
         Arguments::Set { alert, events, way, enable, disable } => {
             let before = client.alert(&alert).await?;
@@ -44,20 +45,19 @@ pub(crate) async fn run(session: &Session<'_>, command: Arguments) -> Result<(),
             alert.enabled = enable || alert.enabled && !disable;
             let name = alert.name.clone();
             client.change_alert(alert).await?;
-            return show(session, &name).await;
+            show(session, &name).await
         }
         Arguments::Delete { alert } => {
             client.delete_alert(&alert).await?;
-            session.report_done(Reply::Done, format!("Deleted alert {alert}"));
+            Ok(Outcome::done(Reply::Done, format!("Deleted alert {alert}")))
         }
-        Arguments::Silence { alerts, time } => return silence(session, alerts, time).await,
-        Arguments::Test { alert } => return test(session, &alert).await,
-        Arguments::Log { alert } => return log(session, alert.as_deref()).await,
+        Arguments::Silence { alerts, time } => silence(session, alerts, time).await,
+        Arguments::Test { alert } => test(session, &alert).await,
+        Arguments::Log { alert } => log(session, alert.as_deref()).await,
     }
-    Ok(())
 }
 
-async fn silence(session: &Session<'_>, mut names: Vec<String>, time: Duration) -> Result<(), Failure> {
+async fn silence(session: &Session<'_>, mut names: Vec<String>, time: Duration) -> Result<Outcome, Failure> {
     for name in &names {
         session.client.alert(name).await?;
     }
@@ -69,14 +69,12 @@ async fn silence(session: &Session<'_>, mut names: Vec<String>, time: Duration) 
         session.client.silence_alert(name, time).await?;
         views.push(view(session, session.client.alert(name).await?).await);
     }
-    session.output.print_result(&views, |page| render::alert_list(page, &views));
-    Ok(())
+    Ok(Outcome::new(views, |views, page| render::alert_list(page, views)))
 }
 
-async fn show(session: &Session<'_>, name: &str) -> Result<(), Failure> {
+async fn show(session: &Session<'_>, name: &str) -> Result<Outcome, Failure> {
     let view = view(session, session.client.alert(name).await?).await;
-    session.output.print_result(&view, |page| render::alert_page(page, &view));
-    Ok(())
+    Ok(Outcome::new(view, |view, page| render::alert_page(page, view)))
 }
 
 /// Builds the view of an alert, with the current names of its objects.
@@ -155,10 +153,10 @@ fn usage_error(error: DeliveryOptionsError, command: &str) -> Failure {
     Failure::usage(error.to_string()).next(format!("quorate alert {command} --help"))
 }
 
-async fn test(session: &Session<'_>, name: &str) -> Result<(), Failure> {
+async fn test(session: &Session<'_>, name: &str) -> Result<Outcome, Failure> {
     session.client.alert(name).await?;
     if session.describe_if_planning(format!("A test message is sent through alert {name}.")) {
-        return Ok(());
+        return Ok(Outcome::default());
     }
     let delivery = session.client.test_alert(name, session.global.timeout.min(TEST_TIMEOUT)).await?;
     if !delivery.failure.is_empty() {
@@ -166,11 +164,10 @@ async fn test(session: &Session<'_>, name: &str) -> Result<(), Failure> {
         let next = shell::quorate(&["alert", "show", name]);
         return Err(Failure::refused(Win32Code::ERROR_INVALID_STATE, message).next(next));
     }
-    session.report_done(Reply::Done, format!("Sent a test message through alert {name}"));
-    Ok(())
+    Ok(Outcome::done(Reply::Done, format!("Sent a test message through alert {name}")))
 }
 
-async fn log(session: &Session<'_>, name: Option<&str>) -> Result<(), Failure> {
+async fn log(session: &Session<'_>, name: Option<&str>) -> Result<Outcome, Failure> {
     let names = match name {
         Some(name) => vec![session.client.alert(name).await?.name],
         None => session.client.alerts().await?.into_iter().map(|alert| alert.name).collect(),
@@ -181,8 +178,7 @@ async fn log(session: &Session<'_>, name: Option<&str>) -> Result<(), Failure> {
         views.extend(deliveries.into_iter().map(|delivery| DeliveryView::new(&name, delivery)));
     }
     views.sort_by(|one, other| one.time.cmp(&other.time));
-    session.output.print_result(&views, |page| render::delivery_list(page, &views));
-    Ok(())
+    Ok(Outcome::new(views, |views, page| render::delivery_list(page, views)))
 }
 
 #[cfg(test)]

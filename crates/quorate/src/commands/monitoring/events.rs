@@ -3,6 +3,7 @@
 use super::super::Session;
 use crate::args::monitoring::events::Events;
 use crate::exit_status::Failure;
+use crate::outcome::Outcome;
 use crate::render;
 use crate::shell;
 use crate::view::EventView;
@@ -11,7 +12,7 @@ use jiff::tz::TimeZone;
 use model::{Win32Code, fold};
 use proto::answer::object_kind_from_wire;
 
-pub(crate) async fn run(session: &Session<'_>, events: Events) -> Result<(), Failure> {
+pub(crate) async fn run(session: &Session<'_>, events: Events) -> Result<Outcome, Failure> {
     let subjects = match events.object.as_ref().or(events.subject.as_ref()) {
         Some(text) => Some(with_resources(session, find_subject(session, text).await?).await?),
         None => None,
@@ -39,8 +40,7 @@ pub(crate) async fn run(session: &Session<'_>, events: Events) -> Result<(), Fai
     let views: Vec<EventView> = found.into_iter().skip(excess).map(|event| EventView::new(event, &names)).collect();
     let zone = if events.utc { TimeZone::UTC } else { TimeZone::system() };
     if !events.follow {
-        session.output.print_result(&views, |page| render::events_page(page, &views, &zone));
-        return Ok(());
+        return Ok(Outcome::new(views, move |views, page| render::events_page(page, views, &zone)));
     }
     session.output.start_stream();
     for view in &views {

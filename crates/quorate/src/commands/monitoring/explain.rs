@@ -3,13 +3,14 @@
 use super::super::Session;
 use crate::args::monitoring::explain::Explain;
 use crate::exit_status::Failure;
+use crate::outcome::Outcome;
 use crate::output::Output;
 use crate::render;
 use crate::view::{EventKindView, ExplanationView};
 use jiff::Timestamp;
 use model::Win32Code;
 
-pub(crate) async fn run(session: &Session<'_>, args: Explain) -> Result<(), Failure> {
+pub(crate) async fn run(session: &Session<'_>, args: Explain) -> Result<Outcome, Failure> {
     if args.at.is_some_and(|at| at > Timestamp::now()) {
         return Err(Failure::usage("That time is in the future").next("quorate explain --help"));
     }
@@ -17,8 +18,7 @@ pub(crate) async fn run(session: &Session<'_>, args: Explain) -> Result<(), Fail
     let name = args.name.unwrap_or_default();
     let explained = session.client.explain(args.kind.map(Into::into), &name, at_ms).await?;
     let view = ExplanationView::new(explained, &session.client.account_names().await?);
-    session.output.print_result(&view, |page| render::explanation_page(page, &view));
-    Ok(())
+    Ok(Outcome::new(view, |view, page| render::explanation_page(page, view)))
 }
 
 /// Explains an event number. Needs no cluster.

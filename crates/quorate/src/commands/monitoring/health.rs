@@ -3,17 +3,18 @@
 use super::super::Session;
 use crate::args::monitoring::health::HealthCommand as Arguments;
 use crate::exit_status::Failure;
+use crate::outcome::Outcome;
 use crate::render;
 use crate::view::HealthFaultView;
 use client::Reply;
 use model::health::HealthFault;
 
-pub(crate) async fn run(session: &Session<'_>, command: Arguments) -> Result<(), Failure> {
+pub(crate) async fn run(session: &Session<'_>, command: Arguments) -> Result<Outcome, Failure> {
     match command {
         Arguments::List => {
             let faults = session.client.health_faults().await?;
             let views: Vec<_> = faults.into_iter().map(HealthFaultView::from).collect();
-            session.output.print_result(&views, |page| render::health_list(page, &views));
+            Ok(Outcome::new(views, |views, page| render::health_list(page, views)))
         }
         Arguments::Add(fault) => {
             let fault = HealthFault {
@@ -27,12 +28,11 @@ pub(crate) async fn run(session: &Session<'_>, command: Arguments) -> Result<(),
             };
             let sentence = format!("Reported health fault {}", fault.id);
             session.client.add_health_fault(fault).await?;
-            session.report_done(Reply::Done, sentence);
+            Ok(Outcome::done(Reply::Done, sentence))
         }
         Arguments::Remove { id } => {
             session.client.remove_health_fault(&id).await?;
-            session.report_done(Reply::Done, format!("Removed health fault {id}"));
+            Ok(Outcome::done(Reply::Done, format!("Removed health fault {id}")))
         }
     }
-    Ok(())
 }

@@ -4,6 +4,7 @@
 use crate::args::Cli;
 use crate::commands::{Session, dispatch};
 use crate::exit_status::Failure;
+use crate::outcome::Outcome;
 use crate::output::Output;
 use crate::render;
 use clap::Parser;
@@ -44,7 +45,7 @@ struct Report {
     missing: Vec<String>,
 }
 
-pub(crate) async fn run(session: &Session<'_>, file: Option<PathBuf>) -> Result<(), Failure> {
+pub(crate) async fn run(session: &Session<'_>, file: Option<PathBuf>) -> Result<Outcome, Failure> {
     let client = session.client.clone().with_consistency(Consistency::Local);
     let mut report = Report::default();
     for command in COMMANDS {
@@ -68,8 +69,7 @@ pub(crate) async fn run(session: &Session<'_>, file: Option<PathBuf>) -> Result<
         .archive(&name, &passwords(&client).await?)
         .and_then(|archive| os::file::replace(&file, &archive, 0o600, Durable));
     written.map_err(|error| Failure::io("Cannot write the report", &error))?;
-    session.report_done(Reply::Done, format!("Wrote {}", file.display()));
-    Ok(())
+    Ok(Outcome::done(Reply::Done, format!("Wrote {}", file.display())))
 }
 
 impl Report {
@@ -84,7 +84,7 @@ impl Report {
     fn archive(&self, directory: &str, passwords: &Secrets) -> std::io::Result<Vec<u8>> {
         let mut archive = tar::Builder::new(GzEncoder::new(Vec::new(), Compression::default()));
         for (name, content) in &self.files {
-            let (content, mut header) = (passwords.redact(content), tar::Header::new_gnu());
+            let (content, mut header) = (secret::mask_embedded(&passwords.redact(content)), tar::Header::new_gnu());
             header.set_size(content.len() as u64);
             header.set_mode(0o600);
             header.set_mtime(Timestamp::now().as_second().unsigned_abs());
@@ -109,10 +109,8 @@ async fn passwords(client: &Client) -> Result<Secrets, Failure> {
 
 async fn output_of(session: &Session<'_>, client: &Client, line: &str) -> Result<String, Failure> {
     let cli = Cli::try_parse_from(["quorate"].into_iter().chain(line.split(' '))).expect("the commands are fixed");
-    let (output, buffer) = Output::captured();
-    Box::pin(dispatch(&Session { client: client.clone(), output: &output, global: session.global }, cli.command))
-        .await?;
-    Ok(buffer.take())
+    let session = Session { client: client.clone(), output: &Output::collecting(), global: session.global };
+    Ok(Box::pin(dispatch(&session, cli.command)).await?.to_json().unwrap_or_default())
 }
 
 async fn service_log(client: &Client, node: &str) -> Result<String, Failure> {

@@ -2,6 +2,7 @@
 
 use super::super::Session;
 use crate::exit_status::{Exit, Failure};
+use crate::outcome::Outcome;
 use crate::render;
 use crate::view::{FindingView, Overview, OverviewView, StatusView};
 use client::{Client, Consistency, Finding, Severity};
@@ -13,20 +14,21 @@ use std::time::Duration;
 pub(crate) const VALIDATION_TIMEOUT: Duration = Duration::from_secs(2);
 
 /// Prints the connected service's local status.
-pub(crate) async fn node_status(session: &Session<'_>) -> Result<(), Failure> {
+pub(crate) async fn node_status(session: &Session<'_>) -> Result<Outcome, Failure> {
     let view = StatusView::from(session.client.status().await?);
-    session.output.print_result(&view, |page| render::status_page(page, &view));
-    Ok(())
+    Ok(Outcome::new(view, |view, page| render::status_page(page, view)))
 }
 
-pub(crate) async fn cluster_status(session: &Session<'_>, check: bool) -> Result<(), Failure> {
+pub(crate) async fn cluster_status(session: &Session<'_>, check: bool) -> Result<Outcome, Failure> {
     let (service, overview) = fetch_status(&session.client).await?;
     let view = OverviewView::new(service, overview);
-    session.output.print_result(&view, |page| {
+    let failed_check = failed_check(check, view.as_wanted);
+    let mut outcome = Outcome::new(view, |view, page| {
         let stale_warning = if view.quorum { String::new() } else { render::no_quorum_line(&view.time) + "\n" };
-        stale_warning + &render::overview_page(page, &view)
+        stale_warning + &render::overview_page(page, view)
     });
-    check_result(check, view.as_wanted)
+    outcome.failed_check = failed_check;
+    Ok(outcome)
 }
 
 /// Fetches the status of the connected service and the cluster overview. Without quorum, returns the node's last known
@@ -51,20 +53,19 @@ pub(crate) async fn fetch_status(client: &Client) -> Result<(StatusView, Overvie
 }
 
 /// Prints the problems that may soon cause an outage.
-pub(crate) async fn validate(session: &Session<'_>, check: bool) -> Result<(), Failure> {
+pub(crate) async fn validate(session: &Session<'_>, check: bool) -> Result<Outcome, Failure> {
     let views: Vec<FindingView> = session.client.validate().await?.into_iter().map(FindingView::from).collect();
-    session.output.print_result(&views, |page| render::findings_page(page, &views));
     // Nothing repairs the fact that a node is a virtual machine, so it must not fail a monitoring check for good.
-    check_result(check, views.iter().all(|finding| finding.severity == "Passed" || finding.check == HYPERVISOR_CHECK))
+    let is_healthy = views.iter().all(|finding| finding.severity == "Passed" || finding.check == HYPERVISOR_CHECK);
+    let mut outcome = Outcome::new(views, |views, page| render::findings_page(page, views));
+    outcome.failed_check = failed_check(check, is_healthy);
+    Ok(outcome)
 }
 
-/// Converts the result of `--check` to an exit status. The problems have already been printed.
-fn check_result(check: bool, is_healthy: bool) -> Result<(), Failure> {
-    if is_healthy || !check {
-        return Ok(());
-    }
+/// Converts the result of `--check` to an exit status.
+fn failed_check(check: bool, is_healthy: bool) -> Option<Failure> {
     let found = Failure::refused(Win32Code::ERROR_INVALID_STATE, "Not everything is running as expected");
-    Err(Failure { exit: Exit::CheckFailed, ..found })
+    (check && !is_healthy).then_some(Failure { exit: Exit::CheckFailed, ..found })
 }
 
 async fn fetch_overview(client: &Client) -> Result<Overview, Refusal> {

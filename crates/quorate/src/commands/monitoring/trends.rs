@@ -2,11 +2,12 @@
 
 use crate::commands::Session;
 use crate::exit_status::Failure;
+use crate::outcome::Outcome;
 use crate::render::monitoring::trends::{timeline_page, trends_page};
 use crate::view::monitoring::trends::{PeriodView, SeriesView, TrendsView};
 use jiff::tz::TimeZone;
 
-pub(crate) async fn trends(session: &Session<'_>) -> Result<(), Failure> {
+pub(crate) async fn trends(session: &Session<'_>) -> Result<Outcome, Failure> {
     let trends = session.client.trends().await?;
     for node in &trends.missing {
         session.output.warn(&format!("the lease margins of {} are not shown: {}", node.node, node.reason));
@@ -14,12 +15,10 @@ pub(crate) async fn trends(session: &Session<'_>) -> Result<(), Failure> {
     let [lease_margin_ms, replication_lag_bytes] =
         [trends.lease_margins, trends.replication_lag].map(|all| all.into_iter().map(SeriesView::from).collect());
     let view = TrendsView { lease_margin_ms, replication_lag_bytes };
-    session.output.print_result(&view, |page| trends_page(page, &view));
-    Ok(())
+    Ok(Outcome::new(view, |view, page| trends_page(page, view)))
 }
 
-pub(crate) async fn timeline(session: &Session<'_>, group: Option<&str>, limit: u32) -> Result<(), Failure> {
+pub(crate) async fn timeline(session: &Session<'_>, group: Option<&str>, limit: u32) -> Result<Outcome, Failure> {
     let views = Vec::from_iter(session.client.timeline(group, limit).await?.into_iter().map(PeriodView::from));
-    session.output.print_result(&views, |page| timeline_page(page, &views, &TimeZone::system()));
-    Ok(())
+    Ok(Outcome::new(views, |views, page| timeline_page(page, views, &TimeZone::system())))
 }

@@ -4,6 +4,7 @@ use super::events::find_subject;
 use super::status::fetch_status;
 use crate::commands::Session;
 use crate::exit_status::{Exit, Failure};
+use crate::outcome::Outcome;
 use crate::view::OverviewView;
 use crate::{render, wait};
 use client::{ObjectKind, Reply};
@@ -18,7 +19,7 @@ pub(crate) async fn run(
     objects: &[String],
     state: Option<String>,
     on: Option<String>,
-) -> Result<(), Failure> {
+) -> Result<Outcome, Failure> {
     let last = Cell::new(String::new());
     let is_reached = async || {
         last.set(match obstacle(session, objects, state.as_deref(), on.as_deref()).await {
@@ -36,15 +37,14 @@ pub(crate) async fn run(
     if wait::poll(session, is_reached).await?.is_none() {
         return Err(Failure::refused(Win32Code::ERROR_TIMEOUT, format!("The wait timed out: {}", last.take())));
     }
-    session.report_done(
+    Ok(Outcome::done(
         Reply::Done,
         if objects.is_empty() {
             "Everything is running as expected".into()
         } else {
             format!("{}: as awaited", objects.join(", "))
         },
-    );
-    Ok(())
+    ))
 }
 
 /// Returns the first thing that is not as awaited.

@@ -2,25 +2,25 @@
 
 use super::super::Session;
 use crate::args::storage::disk::{DiskCommand as Arguments, NewDisk, NewSize};
-use crate::commands::workloads::role::level_too_low;
+use crate::commands::level_too_low;
 use crate::exit_status::Failure;
+use crate::outcome::Outcome;
+use crate::render;
 use crate::view::{DiskView, ResourceView};
 use crate::wait::{self, ResourceGoal};
-use crate::{render, shell};
 use client::{Disk, DiskLayers, DiskPurpose, DisksReply, GrowRequest, Refusal, Reply, find_disk};
-use model::{ResourceState, Version, Win32Code, group_type};
+use model::{ResourceState, Version, Win32Code};
 use resource_schema::PHYSICAL_DISK;
 
 /// The kinds of content that `quorate disk list` shows for LVM and LUKS.
 const LVM: &str = "LVM2_member";
 const LUKS: &str = "crypto_LUKS";
 
-pub(crate) async fn run(session: &Session<'_>, command: Arguments) -> Result<(), Failure> {
+pub(crate) async fn run(session: &Session<'_>, command: Arguments) -> Result<Outcome, Failure> {
     match command {
         Arguments::List => {
             let views: Vec<DiskView> = list(session).await?.into_iter().map(DiskView::from).collect();
-            session.output.print_result(&views, |page| render::disk_list(page, &views));
-            Ok(())
+            Ok(Outcome::new(views, |views, page| render::disk_list(page, views)))
         }
         Arguments::Add(NewDisk { all_available: true, group, .. }) => {
             add_all(session, list(session).await?, group).await
@@ -30,12 +30,11 @@ pub(crate) async fn run(session: &Session<'_>, command: Arguments) -> Result<(),
             let disk = find_disk(&disks, new.disk.as_deref().unwrap_or_default())?;
             for text in &mut new.additional_disk {
                 let additional = find_disk(&disks, text)?;
-                spare_resource(session, additional).await?;
+                session.client.spare_resource_of(additional).await?;
                 text.clone_from(&additional.id);
             }
             let view = add(session, disk, new).await?;
-            session.output.print_result(&view, |_| wait::resource_sentence(&view));
-            Ok(())
+            Ok(Outcome::new(view, |view, _| wait::resource_sentence(view)))
         }
         Arguments::Grow { disk, volume, size } => match resolve(session, &disk).await? {
             ResolvedDisk::Resource(resource) => grow(session, &resource.id, &resource.name, volume, size).await,
@@ -44,7 +43,9 @@ pub(crate) async fn run(session: &Session<'_>, command: Arguments) -> Result<(),
                 Err(Failure::refused(Win32Code::ERROR_RESOURCE_NOT_FOUND, message).next("quorate disk list"))
             }
         },
-        Arguments::AskPeers { question, subject } => super::disk_peers::ask(session, question, &subject).await,
+        Arguments::AskPeers { question, subject } => {
+            super::disk_peers::ask(session, question, &subject).await.map(|()| Outcome::default())
+        }
     }
 }
 
@@ -62,15 +63,14 @@ pub(super) async fn grow(
     name: &str,
     volume: Option<String>,
     NewSize { size }: NewSize,
-) -> Result<(), Failure> {
+) -> Result<Outcome, Failure> {
     if session.describe_if_planning(format!("{name} grows while it stays online. This cannot be undone.")) {
-        return Ok(());
+        return Ok(Outcome::default());
     }
     let mut request = GrowRequest::default();
     (request.volume, request.size) = (volume.unwrap_or_default(), size.unwrap_or_default());
     session.client.grow_disk(resource, &request).await?;
-    session.report_done(Reply::Done, format!("{name} has grown"));
-    Ok(())
+    Ok(Outcome::done(Reply::Done, format!("{name} has grown")))
 }
 
 /// Runs `work` to turn the disk named by `text` into a shared volume or the witness. `work` gets the name of the disk's
@@ -85,7 +85,7 @@ pub(crate) async fn with_online_disk<T>(
     let client = &session.client;
     let (id, is_new) = match resolve(session, text).await? {
         ResolvedDisk::Resource(resource) => {
-            if resource.state() == ResourceState::Online || !is_spare(session, &resource).await? {
+            if resource.state() == ResourceState::Online || !session.client.is_spare_disk(&resource).await? {
                 return Ok(work(&resource.name).await?);
             }
             client.check_disk_of(&resource, purpose).await?;
@@ -130,38 +130,13 @@ async fn resolve(session: &Session<'_>, text: &str) -> Result<ResolvedDisk, Fail
 /// it is no longer in Available Storage.
 async fn restore(session: &Session<'_>, id: &str, is_new: bool) -> Result<(), Failure> {
     let resource = session.client.resource(id).await?;
-    if is_spare(session, &resource).await? {
+    if session.client.is_spare_disk(&resource).await? {
         session.client.take_disk_offline(&resource).await?;
         if is_new {
             session.client.delete_resource(id).await?;
         }
     }
     Ok(())
-}
-
-/// Returns true if the resource is a spare disk in Available Storage.
-async fn is_spare(session: &Session<'_>, resource: &client::ResourceView) -> Result<bool, Failure> {
-    let group = session.client.group(&resource.group_id).await?;
-    Ok(resource.type_name == PHYSICAL_DISK
-        && group.group_type == group_type::AVAILABLE_STORAGE
-        && !resource.maintenance)
-}
-
-/// Returns the disk's resource in Available Storage, if any. Refuses a disk that belongs to another group.
-pub(crate) async fn spare_resource(
-    session: &Session<'_>,
-    disk: &Disk,
-) -> Result<Option<client::ResourceView>, Failure> {
-    if disk.resource.is_empty() {
-        return Ok(None);
-    }
-    let resource = session.client.resource(&disk.resource).await?;
-    if is_spare(session, &resource).await? {
-        return Ok(Some(resource));
-    }
-    let message = format!("Disk {} already belongs to resource \"{}\"", disk.id, resource.name);
-    let next = shell::quorate(&["resource", "show", &resource.name]);
-    Err(Failure::refused(Win32Code::ERROR_OBJECT_ALREADY_EXISTS, message).next(next))
 }
 
 /// Rejects problems that would otherwise surface only when the disk comes online.
@@ -202,7 +177,7 @@ async fn available_disks(session: &Session<'_>, disks: Vec<Disk>) -> Result<Vec<
 
 async fn is_idle(session: &Session<'_>, resource: &str) -> Result<bool, Failure> {
     let resource = session.client.resource(resource).await?;
-    Ok(resource.state() == ResourceState::Offline && is_spare(session, &resource).await?)
+    Ok(resource.state() == ResourceState::Offline && session.client.is_spare_disk(&resource).await?)
 }
 
 /// Adds the available disks to Available Storage. They stay offline and thus unreserved, since a machine outside the
@@ -223,18 +198,19 @@ pub(crate) async fn fill_available_storage(session: &Session<'_>) -> Result<(), 
     Ok(())
 }
 
-async fn add_all(session: &Session<'_>, disks: Vec<Disk>, group: Option<String>) -> Result<(), Failure> {
+async fn add_all(session: &Session<'_>, disks: Vec<Disk>, group: Option<String>) -> Result<Outcome, Failure> {
     let disks = available_disks(session, disks).await?;
     if disks.is_empty() {
-        session.report_done(Reply::Done, "No available disk is visible to all nodes; quorate disk list shows why");
-        return Ok(());
+        return Ok(Outcome::done(
+            Reply::Done,
+            "No available disk is visible to all nodes; quorate disk list shows why",
+        ));
     }
     let mut added = Vec::new();
     for disk in disks {
         added.push(add(session, &disk, NewDisk { group: group.clone(), ..NewDisk::default() }).await?);
     }
-    session.output.print_result(&added, |page| render::resource_list(page, &added));
-    Ok(())
+    Ok(Outcome::new(added, |added, page| render::resource_list(page, added)))
 }
 
 async fn add(session: &Session<'_>, disk: &Disk, new: NewDisk) -> Result<ResourceView, Failure> {
@@ -243,7 +219,7 @@ async fn add(session: &Session<'_>, disk: &Disk, new: NewDisk) -> Result<Resourc
 
 /// Returns the ID of the disk's resource, reusing the one in Available Storage if there is one.
 async fn create(session: &Session<'_>, disk: &Disk, new: NewDisk) -> Result<String, Failure> {
-    let spare = spare_resource(session, disk).await?;
+    let spare = session.client.spare_resource_of(disk).await?;
     check_usable(disk, &new)?;
     let mut layers = DiskLayers::default();
     layers.luks_secret = new.luks_secret;

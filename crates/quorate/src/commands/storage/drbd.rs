@@ -7,6 +7,7 @@ use super::super::Session;
 use crate::args::Global;
 use crate::args::storage::drbd::DrbdCommand as Arguments;
 use crate::exit_status::{Exit, Failure};
+use crate::outcome::Outcome;
 use crate::output::Output;
 use crate::{connection, shell};
 use client::Reply;
@@ -41,13 +42,12 @@ async fn dispatch_handler(args: &Arguments, global: &Global, output: &Output) ->
     }
 }
 
-pub(crate) async fn run(session: &Session<'_>, command: Arguments) -> Result<(), Failure> {
+pub(crate) async fn run(session: &Session<'_>, command: Arguments) -> Result<Outcome, Failure> {
     let Arguments::Force { resource } = command else { unreachable!("{command:?} is a handler") };
     let drbd::ForcedReplica { node, group } = drbd::force(&session.client, &resource).await?;
     let online = shell::quorate(&["group", "online", &group, "--node", &node]);
-    session.report_done(
+    Ok(Outcome::done(
         Reply::Done,
         format!("The replica of {resource} on {node} is now authoritative; to use it, run `{online}`"),
-    );
-    Ok(())
+    ))
 }

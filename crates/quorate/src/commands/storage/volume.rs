@@ -7,25 +7,25 @@ use crate::args::workloads::group::{GroupCommand, MoveOptions};
 use crate::args::workloads::resource::MaintenanceMode;
 use crate::commands::workloads::group;
 use crate::exit_status::Failure;
+use crate::outcome::Outcome;
 use crate::render;
 use crate::view::VolumeView;
 use client::{DiskPurpose, Reply};
 use model::VolumeState;
 
-pub(crate) async fn run(session: &Session<'_>, command: Arguments) -> Result<(), Failure> {
+pub(crate) async fn run(session: &Session<'_>, command: Arguments) -> Result<Outcome, Failure> {
     let client = &session.client;
     match command {
         Arguments::List => {
             let views: Vec<VolumeView> = client.volumes().await?.volumes.into_iter().map(VolumeView::from).collect();
-            session.output.print_result(&views, |page| render::volume_list(page, &views));
-            Ok(())
+            Ok(Outcome::new(views, |views, page| render::volume_list(page, views)))
         }
         Arguments::Add { disk, name } => {
             let name = name.as_deref();
             let share = async |disk: &str| Ok((client.share_disk(disk, name).await?, disk.to_owned()));
             let (name, disk) = disk::with_online_disk(session, &disk, DiskPurpose::Volume { name }, share).await?;
             if session.describe_if_planning(format!("Every node mounts the shared volume {name}.")) {
-                return Ok(());
+                return Ok(Outcome::default());
             }
             let volume = client.volume(&name).await?;
             let unavailable = VolumeState::Unavailable.number().unsigned_abs();
@@ -33,20 +33,18 @@ pub(crate) async fn run(session: &Session<'_>, command: Arguments) -> Result<(),
             let unmounted: String =
                 unmounted.map(|node| format!("\nNot mounted on {}: {}", node.node, node.reason)).collect();
             let view = VolumeView::from(volume);
-            session.output.print_result(&view, |_| match unmounted.is_empty() {
+            Ok(Outcome::new(view, move |view, _| match unmounted.is_empty() {
                 true => format!("{disk} is a shared volume, mounted on every node at {}", view.folder),
                 false => format!("{disk} is a shared volume at {}{unmounted}", view.folder),
-            });
-            Ok(())
+            }))
         }
         Arguments::Remove { volume } => {
             let volume = client.volume(&volume).await?;
             client.unshare_disk(&volume.resource_id).await?;
-            session.report_done(
+            Ok(Outcome::done(
                 Reply::Done,
                 format!("{} is an ordinary disk again, in Available Storage", volume.resource),
-            );
-            Ok(())
+            ))
         }
         Arguments::Move { volume, node } => {
             let group = client.volume(&volume).await?.name;
@@ -75,8 +73,7 @@ pub(crate) async fn run(session: &Session<'_>, command: Arguments) -> Result<(),
             if !session.describe_if_planning(format!("{sentence}.")) {
                 client.set_volume_backup(&volume, on, seconds).await?;
             }
-            session.report_done(Reply::Done, sentence);
-            Ok(())
+            Ok(Outcome::done(Reply::Done, sentence))
         }
     }
 }

@@ -3,9 +3,10 @@
 use super::super::Session;
 use crate::args::topology::cluster::ClusterCommand as Arguments;
 use crate::args::workloads::resource::MaintenanceMode;
+use crate::commands::level_too_low;
 use crate::commands::properties;
-use crate::commands::workloads::role::level_too_low;
 use crate::exit_status::Failure;
+use crate::outcome::Outcome;
 use crate::render;
 use crate::shell;
 use crate::view::{ClusterView, RestoredView, RotatedKeyView};
@@ -17,33 +18,31 @@ use model::{Value, Version};
 use os::Durability::Durable;
 use std::path::Path;
 
-pub(crate) async fn run(session: &Session<'_>, command: Arguments) -> Result<(), Failure> {
+pub(crate) async fn run(session: &Session<'_>, command: Arguments) -> Result<Outcome, Failure> {
     match command {
-        Arguments::Create { name, address, node_name } => create(session, &name, address, node_name).await?,
+        Arguments::Create { name, address, node_name } => create(session, &name, address, node_name).await,
         Arguments::Show => {
             let view = ClusterView::from(session.client.cluster().await?);
-            session.output.print_result(&view, |page| render::cluster_page(page, &view));
+            Ok(Outcome::new(view, |view, page| render::cluster_page(page, view)))
         }
-        Arguments::Set { set } => {
-            properties::set(session, Object::Cluster, &set, "the cluster").await?;
-        }
+        Arguments::Set { set } => properties::set(session, Object::Cluster, &set, "the cluster").await,
         Arguments::Rename { name } => {
             let sentence = format!("Renamed the cluster to {name}");
-            session.apply_change(session.client.rename_cluster(&name), sentence).await?;
+            session.apply_change(session.client.rename_cluster(&name), sentence).await
         }
         Arguments::TransferLeader { node } => {
             session.client.transfer_leader(&node).await?;
             let view = session.client.node(&node).await?;
-            session.report_done(Reply::Done, format!("Node {} is the leader", view.name));
+            Ok(Outcome::done(Reply::Done, format!("Node {} is the leader", view.name)))
         }
         Arguments::Backup { file } => {
             let bytes = session.client.backup().await?;
             os::file::replace(&file, &bytes, 0o600, Durable)
                 .map_err(|error| Failure::io("Cannot write the backup", &error))?;
-            session.report_done(
+            Ok(Outcome::done(
                 Reply::Done,
                 format!("Saved the cluster database to {} ({} bytes)", file.display(), bytes.len()),
-            );
+            ))
         }
         Arguments::Restore { file, force } => {
             let bytes = std::fs::read(&file).map_err(|error| Failure::io("Cannot read the backup", &error))?;
@@ -53,30 +52,27 @@ pub(crate) async fn run(session: &Session<'_>, command: Arguments) -> Result<(),
                 refusal
             });
             let view = RestoredView::from(restored?);
-            session.output.print_result(&view, |_| view.summary());
             if was_fenced && matches!(super::watchdog::is_on(session).await, Ok(false)) {
                 session.output.warn("Watchdog fencing is off now, as in the backup; run `quorate cluster watchdog on`");
             }
+            Ok(Outcome::new(view, |view, _| view.summary()))
         }
         Arguments::Rebuild { file, key, address, others_are_off } => {
-            rebuild(session, [&file, &key], address, others_are_off).await?
+            rebuild(session, [&file, &key], address, others_are_off).await
         }
-        Arguments::Update(update) => super::cluster_update::run(session, update).await?,
-        Arguments::Maintenance { mode } => maintenance(session, mode == MaintenanceMode::On).await?,
-        Arguments::Watchdog { mode: MaintenanceMode::On, seconds } => {
-            super::watchdog::turn_on(session, seconds).await?
-        }
-        Arguments::Watchdog { mode: MaintenanceMode::Off, .. } => super::watchdog::turn_off(session).await?,
+        Arguments::Update(update) => super::cluster_update::run(session, update).await,
+        Arguments::Maintenance { mode } => maintenance(session, mode == MaintenanceMode::On).await,
+        Arguments::Watchdog { mode: MaintenanceMode::On, seconds } => super::watchdog::turn_on(session, seconds).await,
+        Arguments::Watchdog { mode: MaintenanceMode::Off, .. } => super::watchdog::turn_off(session).await,
         Arguments::RotateKey => {
             let view = RotatedKeyView::from(session.client.rotate_key().await?);
-            session.output.print_result(&view, |_| view.summary());
+            Ok(Outcome::new(view, |view, _| view.summary()))
         }
-        Arguments::Shutdown { force } => shut_down(session, force).await?,
-        Arguments::Destroy { force } => destroy(session, force).await?,
-        Arguments::Upgrade { check, clear } => upgrade(session, check, clear).await?,
-        Arguments::Properties { which } => properties::list(session, Object::Cluster, which).await?,
+        Arguments::Shutdown { force } => shut_down(session, force).await,
+        Arguments::Destroy { force } => destroy(session, force).await,
+        Arguments::Upgrade { check, clear } => upgrade(session, check, clear).await,
+        Arguments::Properties { which } => properties::list(session, Object::Cluster, which).await,
     }
-    Ok(())
 }
 
 async fn rebuild(
@@ -84,7 +80,7 @@ async fn rebuild(
     files: [&Path; 2],
     address: Option<String>,
     others_are_off: bool,
-) -> Result<(), Failure> {
+) -> Result<Outcome, Failure> {
     if !others_are_off {
         let message = "This starts the groups of the backup, which would run twice if a machine of the old cluster is still on; make sure that none is, and add --others-are-off";
         return Err(Failure::usage(message).next("quorate cluster rebuild --help"));
@@ -105,11 +101,10 @@ async fn rebuild(
     } else {
         format!("; evict {} and add new machines under the same names", others.join(", "))
     };
-    session.report_done(Reply::Done, format!("Rebuilt the cluster with this machine as {node}{rest}"));
-    Ok(())
+    Ok(Outcome::done(Reply::Done, format!("Rebuilt the cluster with this machine as {node}{rest}")))
 }
 
-async fn maintenance(session: &Session<'_>, on: bool) -> Result<(), Failure> {
+async fn maintenance(session: &Session<'_>, on: bool) -> Result<Outcome, Failure> {
     if session.client.cluster().await?.functional_level < Version::THIRD.level.into() {
         return Err(level_too_low("Maintenance mode for the cluster", Version::THIRD.level.into()));
     }
@@ -132,22 +127,19 @@ async fn create(
     name: &str,
     address: Option<String>,
     node_name: Option<String>,
-) -> Result<(), Failure> {
+) -> Result<Outcome, Failure> {
     let (node_name, address) = (node_name.unwrap_or_default(), address.unwrap_or_default());
     let created = session.client.create_cluster(name, &node_name, &address).await?;
     if session.global.no_wait {
-        session.report_done(Reply::Pending, format!("Creating the cluster {name}"));
-        return Ok(());
+        return Ok(Outcome::done(Reply::Pending, format!("Creating the cluster {name}")));
     }
     wait::member(session, &created.node_name).await?;
     let view = ClusterView::from(session.client.cluster().await?);
-    session.output.print_result(&view, |_| {
-        format!(
-            "Created cluster {name} with one node, {}, which other nodes can reach at {}",
-            created.node_name, created.address
-        )
-    });
-    Ok(())
+    let sentence = format!(
+        "Created cluster {name} with one node, {}, which other nodes can reach at {}",
+        created.node_name, created.address
+    );
+    Ok(Outcome::new(view, |_, _| sentence))
 }
 
 /// Describes the number of groups for a warning: "its group" or "its 3 groups".
@@ -159,7 +151,7 @@ async fn describe_groups(session: &Session<'_>) -> Result<String, Failure> {
     })
 }
 
-async fn shut_down(session: &Session<'_>, force: bool) -> Result<(), Failure> {
+async fn shut_down(session: &Session<'_>, force: bool) -> Result<Outcome, Failure> {
     let name = session.client.cluster().await?.name;
     if !force {
         let groups = describe_groups(session).await?;
@@ -169,11 +161,10 @@ async fn shut_down(session: &Session<'_>, force: bool) -> Result<(), Failure> {
         return Err(Failure::usage(message).next("quorate cluster shutdown --force"));
     }
     session.client.shut_down_cluster().await?;
-    session.report_done(Reply::Pending, format!("Shutting down the cluster {name}"));
-    Ok(())
+    Ok(Outcome::done(Reply::Pending, format!("Shutting down the cluster {name}")))
 }
 
-async fn destroy(session: &Session<'_>, force: bool) -> Result<(), Failure> {
+async fn destroy(session: &Session<'_>, force: bool) -> Result<Outcome, Failure> {
     let name = session.client.cluster().await?.name;
     if !force {
         let groups = describe_groups(session).await?;
@@ -195,11 +186,10 @@ async fn destroy(session: &Session<'_>, force: bool) -> Result<(), Failure> {
         true
     };
     session.client.destroy_cluster(&mut Course::new(&mut listener)).await?;
-    session.report_done(Reply::Done, format!("Destroyed cluster {name}; its machines are waiting to be configured"));
-    Ok(())
+    Ok(Outcome::done(Reply::Done, format!("Destroyed cluster {name}; its machines are waiting to be configured")))
 }
 
-async fn upgrade(session: &Session<'_>, check: bool, clear: bool) -> Result<(), Failure> {
+async fn upgrade(session: &Session<'_>, check: bool, clear: bool) -> Result<Outcome, Failure> {
     let before = session.client.cluster().await?;
     match (clear, check) {
         (true, _) => session.client.clear_upgrade().await?,
@@ -213,15 +203,14 @@ async fn upgrade(session: &Session<'_>, check: bool, clear: bool) -> Result<(), 
         view = ClusterView::from(session.client.cluster().await?);
     }
     let (level, target) = (view.functional_level, view.upgrade_target);
-    session.output.print_result(&view, |_| match target {
+    if level != before.functional_level {
+        super::quorum::print_validation_warnings(session, "resource host").await;
+    }
+    Ok(Outcome::new(view, move |_, _| match target {
         Some(target) if check && target != level => {
             format!("The cluster can be upgraded from functional level {level} to {target}")
         }
         _ if level != before.functional_level => format!("The cluster now runs at functional level {level}"),
         _ => format!("The cluster runs at functional level {level}, the highest that its nodes support"),
-    });
-    if level != before.functional_level {
-        super::quorum::print_validation_warnings(session, "resource host").await;
-    }
-    Ok(())
+    }))
 }

@@ -3,6 +3,7 @@
 use crate::args::topology::cluster::Update;
 use crate::commands::Session;
 use crate::exit_status::Failure;
+use crate::outcome::Outcome;
 use crate::view::UpdateView;
 use client::{NodeView, Reply, UpdateRun, UpdateStep};
 use model::{NodeState, Win32Code, shell_word};
@@ -12,15 +13,14 @@ use std::time::{Duration, Instant};
 const POLL_INTERVAL: Duration = Duration::from_millis(200);
 const STATUS_COMMAND: &str = "quorate cluster update --status";
 
-pub(super) async fn run(session: &Session<'_>, args: Update) -> Result<(), Failure> {
+pub(super) async fn run(session: &Session<'_>, args: Update) -> Result<Outcome, Failure> {
     if args.cancel {
         session.describe_if_planning("The update stops before its next step; a drained node stays paused.".into());
         let sentence = match session.client.cancel_update().await? {
             true => "Cancelled the update; a command that has started continues, and a drained node stays paused",
             false => "No update is in progress",
         };
-        session.report_done(Reply::Done, sentence);
-        return Ok(());
+        return Ok(Outcome::done(Reply::Done, sentence));
     }
     if !args.status {
         let run = new_run(session, args).await?;
@@ -29,8 +29,8 @@ pub(super) async fn run(session: &Session<'_>, args: Update) -> Result<(), Failu
         session.describe_if_planning(format!("The nodes are updated in the order {nodes}, each with these steps: {steps}. Each drain moves the groups of its node."));
     }
     match session.client.update_run().await? {
-        Some(run) if session.global.no_wait => report(session, &run),
-        Some(run) => report(session, &follow(session, run).await?),
+        Some(run) if session.global.no_wait => Ok(report(run)),
+        Some(run) => Ok(report(follow(session, run).await?)),
         None => Err(Failure::refused(Win32Code::ERROR_FILE_NOT_FOUND, "No update was ever started")
             .next("quorate cluster update --help")),
     }
@@ -70,6 +70,7 @@ async fn new_run(session: &Session<'_>, args: Update) -> Result<UpdateRun, Failu
         [args.before, args.command, reboot, args.after].map(Option::unwrap_or_default);
     [run.step_timeout_ms, run.reboot_timeout_ms] =
         [args.step_timeout, args.reboot_timeout].map(|time| time.as_millis() as u64);
+    run.settle_ms = Some(args.settle_time.as_millis() as u64);
     run.retries = args.retries.into();
     Ok(run)
 }
@@ -105,17 +106,27 @@ fn progress(run: &UpdateRun) -> Option<String> {
     ))
 }
 
-fn report(session: &Session<'_>, run: &UpdateRun) -> Result<(), Failure> {
-    if !run.error.is_empty() {
-        let message = format!("{}. To continue, repeat the update with --nodes {}", run.error, run.pending.join(","));
-        return Err(Failure::failed(Win32Code::ERROR_CLUSTER_UPGRADE_INCOMPLETE, message).next("quorate status"));
-    }
+/// A run that has stopped is a result too, but the command line fails with its error.
+fn report(run: UpdateRun) -> Outcome {
     let view = UpdateView {
         done: run.done.clone(),
         pending: run.pending.clone(),
         step: run.current_node().map(|_| run.step.name()),
         steps: run.steps().map(UpdateStep::name).collect(),
+        error: Some(run.error.clone()).filter(|error| !error.is_empty()),
     };
-    session.output.print_result(&view, |_| progress(run).unwrap_or_else(|| format!("Updated {}", run.done.join(", "))));
-    Ok(())
+    let failure = view.error.as_ref().map(|error| {
+        // Repeating the update would spread what has made a workload fail.
+        let advice = if matches!(run.step, UpdateStep::Drain | UpdateStep::Resume) {
+            "Once that is fixed"
+        } else {
+            "To continue"
+        };
+        let message = format!("{error}. {advice}, repeat the update with --nodes {}", run.pending.join(","));
+        Failure::failed(Win32Code::ERROR_CLUSTER_UPGRADE_INCOMPLETE, message).next("quorate status")
+    });
+    let mut outcome =
+        Outcome::new(view, move |_, _| progress(&run).unwrap_or_else(|| format!("Updated {}", run.done.join(", "))));
+    outcome.failed_check = failure;
+    outcome
 }

@@ -4,18 +4,18 @@ use super::super::Session;
 use crate::args::topology::fault_domain::FaultDomainCommand as Arguments;
 use crate::commands::properties;
 use crate::exit_status::Failure;
+use crate::outcome::Outcome;
 use crate::render;
 use crate::view::FaultDomainView;
 use client::{Object, PropertyChange, PropertyScope, Reply};
 use model::Value;
 
-pub(crate) async fn run(session: &Session<'_>, command: Arguments) -> Result<(), Failure> {
+pub(crate) async fn run(session: &Session<'_>, command: Arguments) -> Result<Outcome, Failure> {
     let client = &session.client;
     match command {
         Arguments::List => {
             let views: Vec<_> = client.fault_domains().await?.into_iter().map(FaultDomainView::from).collect();
-            session.output.print_result(&views, |page| render::fault_domain_list(page, &views));
-            Ok(())
+            Ok(Outcome::new(views, |views, page| render::fault_domain_list(page, views)))
         }
         Arguments::Show { domain } => show(session, &domain).await,
         Arguments::Create { name, kind, parent } => {
@@ -24,8 +24,7 @@ pub(crate) async fn run(session: &Session<'_>, command: Arguments) -> Result<(),
         }
         Arguments::Remove { domain } => {
             client.remove_fault_domain(&domain).await?;
-            session.report_done(Reply::Done, format!("Removed fault domain {domain}"));
-            Ok(())
+            Ok(Outcome::done(Reply::Done, format!("Removed fault domain {domain}")))
         }
         Arguments::Properties { domain, which } => properties::list(session, Object::FaultDomain(&domain), which).await,
         Arguments::Set { domain, name, parent, no_parent, location, description } => {
@@ -48,8 +47,7 @@ pub(crate) async fn run(session: &Session<'_>, command: Arguments) -> Result<(),
     }
 }
 
-async fn show(session: &Session<'_>, domain: &str) -> Result<(), Failure> {
+async fn show(session: &Session<'_>, domain: &str) -> Result<Outcome, Failure> {
     let view = FaultDomainView::from(session.client.fault_domain(domain).await?);
-    session.output.print_result(&view, |page| render::fault_domain_page(page, &view));
-    Ok(())
+    Ok(Outcome::new(view, |view, page| render::fault_domain_page(page, view)))
 }

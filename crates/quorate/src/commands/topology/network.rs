@@ -5,27 +5,25 @@ use super::dns;
 use crate::args::topology::network::{NetworkCommand as Arguments, NetworkInterfaceCommand};
 use crate::commands::properties;
 use crate::exit_status::Failure;
+use crate::outcome::Outcome;
 use crate::render;
 use crate::view::{NetworkInterfaceView, NetworkView};
 use client::{Object, Reply};
 
-pub(crate) async fn run(session: &Session<'_>, command: Arguments) -> Result<(), Failure> {
+pub(crate) async fn run(session: &Session<'_>, command: Arguments) -> Result<Outcome, Failure> {
     let client = &session.client;
     match command {
         Arguments::List => {
             let views: Vec<_> = client.networks().await?.into_iter().map(NetworkView::from).collect();
-            session.output.print_result(&views, |page| render::network_list(page, &views));
-            Ok(())
+            Ok(Outcome::new(views, |views, page| render::network_list(page, views)))
         }
         Arguments::Show { network } => {
             let view = NetworkView::from(client.network(&network).await?);
-            session.output.print_result(&view, |page| render::network_page(page, &view));
-            Ok(())
+            Ok(Outcome::new(view, |view, page| render::network_page(page, view)))
         }
         Arguments::Rename { network, name } => {
             client.rename_network(&network, &name).await?;
-            session.report_done(Reply::Done, format!("Renamed network {network} to {name}"));
-            Ok(())
+            Ok(Outcome::done(Reply::Done, format!("Renamed network {network} to {name}")))
         }
         Arguments::Set { network, properties } => {
             properties::set(session, Object::Network(&network), &properties, &format!("network {network}")).await
@@ -36,19 +34,17 @@ pub(crate) async fn run(session: &Session<'_>, command: Arguments) -> Result<(),
     }
 }
 
-async fn interface(session: &Session<'_>, command: NetworkInterfaceCommand) -> Result<(), Failure> {
+async fn interface(session: &Session<'_>, command: NetworkInterfaceCommand) -> Result<Outcome, Failure> {
     let client = &session.client;
     match command {
         NetworkInterfaceCommand::List => {
             let views: Vec<_> =
                 client.network_interfaces().await?.into_iter().map(NetworkInterfaceView::from).collect();
-            session.output.print_result(&views, |page| render::network_interface_list(page, &views));
-            Ok(())
+            Ok(Outcome::new(views, |views, page| render::network_interface_list(page, views)))
         }
         NetworkInterfaceCommand::Show { interface } => {
             let view = NetworkInterfaceView::from(client.network_interface(&interface).await?);
-            session.output.print_result(&view, |page| render::network_interface_page(page, &view));
-            Ok(())
+            Ok(Outcome::new(view, |view, page| render::network_interface_page(page, view)))
         }
         NetworkInterfaceCommand::Set { interface, properties } => {
             let label = format!("network interface {interface}");

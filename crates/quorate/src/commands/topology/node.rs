@@ -7,6 +7,7 @@ use crate::commands::monitoring::status;
 use crate::commands::properties;
 use crate::commands::workloads::group::WAITING_IN_QUEUE_FOR_MOVE;
 use crate::exit_status::Failure;
+use crate::outcome::Outcome;
 use crate::output::Output;
 use crate::render;
 use crate::shell;
@@ -17,13 +18,12 @@ use model::flags::{DrainFlags, ResumeFailback};
 use model::{GroupState, Refusal, Win32Code};
 use std::path::Path;
 
-pub(crate) async fn run(session: &Session<'_>, command: Arguments) -> Result<(), Failure> {
+pub(crate) async fn run(session: &Session<'_>, command: Arguments) -> Result<Outcome, Failure> {
     let client = &session.client;
     match command {
         Arguments::List => {
             let views: Vec<NodeView> = session.client.nodes().await?.into_iter().map(NodeView::from).collect();
-            session.output.print_result(&views, |page| render::node_list(page, &views));
-            Ok(())
+            Ok(Outcome::new(views, |views, page| render::node_list(page, views)))
         }
         Arguments::Show { node } => show(session, &node).await,
         Arguments::Status => status::node_status(session).await,
@@ -74,8 +74,7 @@ pub(crate) async fn run(session: &Session<'_>, command: Arguments) -> Result<(),
                 }
                 None => format!("{node} has no power agent"),
             };
-            session.report_done(Reply::Done, sentence);
-            Ok(())
+            Ok(Outcome::done(Reply::Done, sentence))
         }
         Arguments::ConfirmOff { node } => {
             warn_if_unterminated(session, &node).await;
@@ -102,7 +101,7 @@ async fn warn_if_unterminated(session: &Session<'_>, node: &str) {
     }
 }
 
-async fn resume(session: &Session<'_>, node: &str, failback: Failback) -> Result<(), Failure> {
+async fn resume(session: &Session<'_>, node: &str, failback: Failback) -> Result<Outcome, Failure> {
     let failback = match failback {
         Failback::None => ResumeFailback::None,
         Failback::Immediate => ResumeFailback::Immediate,
@@ -116,8 +115,7 @@ async fn resume(session: &Session<'_>, node: &str, failback: Failback) -> Result
         wait_for_queued_moves(session, &returning).await?;
         wait::running_again(session, returning).await?;
     }
-    session.report_done(Reply::Done, format!("Resumed node {node}"));
-    Ok(())
+    Ok(Outcome::done(Reply::Done, format!("Resumed node {node}")))
 }
 
 /// A returning group waits until the node's copies have started and its checks pass.
@@ -148,7 +146,7 @@ async fn running_groups(
     Ok(session.client.groups().await?.into_iter().filter(|group| is_running(group) && is_affected(group)).collect())
 }
 
-async fn join_code(session: &Session<'_>) -> Result<(), Failure> {
+async fn join_code(session: &Session<'_>) -> Result<Outcome, Failure> {
     let response = session.client.join_code().await?;
     let view = JoinCodeView {
         code: response.code,
@@ -156,7 +154,7 @@ async fn join_code(session: &Session<'_>) -> Result<(), Failure> {
         listen_address: response.listen_address,
         addresses: response.addresses,
     };
-    session.output.print_result(&view, |_| {
+    Ok(Outcome::new(view, move |view, _| {
         let address = view.addresses.first().map_or("IP", String::as_str);
         let add = shell::quorate(&["node", "add", &view.host_name, "--address", address, "--code", &view.code]);
         let several = if view.addresses.len() > 1 {
@@ -168,18 +166,16 @@ async fn join_code(session: &Session<'_>) -> Result<(), Failure> {
             String::new()
         };
         format!("{}\n\nTo add this machine, run this on a node of the cluster:\n  {add}{several}", view.code)
-    });
-    Ok(())
+    }))
 }
 
-async fn hand_over(session: &Session<'_>) -> Result<(), Failure> {
+async fn hand_over(session: &Session<'_>) -> Result<Outcome, Failure> {
     let status = session.client.hand_over().await?;
     let sentence = format!(
         "The service on {} now runs version {}; its resources were not interrupted",
         status.node_name, status.version
     );
-    session.report_done(Reply::Done, sentence);
-    Ok(())
+    Ok(Outcome::done(Reply::Done, sentence))
 }
 
 /// Runs `node reset`, which needs neither a cluster nor a service.
@@ -205,14 +201,13 @@ pub(crate) fn reset(output: &Output, force: bool, settings: &Path, state_dir: &P
     Ok(())
 }
 
-async fn show(session: &Session<'_>, node: &str) -> Result<(), Failure> {
+async fn show(session: &Session<'_>, node: &str) -> Result<Outcome, Failure> {
     let view = NodeView::from(session.client.node(node).await?);
-    session.output.print_result(&view, |page| render::node_page(page, &view));
-    Ok(())
+    Ok(Outcome::new(view, |view, page| render::node_page(page, view)))
 }
 
 /// Drains a node and, unless `--no-wait` is given, waits for the drain to finish.
-async fn drain(session: &Session<'_>, node: String, options: DrainOptions) -> Result<(), Failure> {
+async fn drain(session: &Session<'_>, node: String, options: DrainOptions) -> Result<Outcome, Failure> {
     let flags = [
         (options.remain_on_error, DrainFlags::REMAIN_ON_PAUSED_NODE_ON_MOVE_ERROR),
         (options.avoid_placement, DrainFlags::AVOID_PLACEMENT),
@@ -224,13 +219,11 @@ async fn drain(session: &Session<'_>, node: String, options: DrainOptions) -> Re
     let leaving = running_groups(session, |group| group.owner_id == id && !stopped.contains(&group.name)).await?;
     let reply = session.client.drain_node(&node, options.target.as_deref(), flags).await?;
     if session.global.no_wait {
-        session.report_done(reply, format!("Paused {node} and started draining it"));
-        return Ok(());
+        return Ok(Outcome::done(reply, format!("Paused {node} and started draining it")));
     }
     let view = NodeView::from(wait::drained(session, &node).await?);
     wait::running_again(session, leaving).await?;
-    session.output.print_result(&view, |_| format!("Node {} is paused and drained", view.name));
-    Ok(())
+    Ok(Outcome::new(view, |view, _| format!("Node {} is paused and drained", view.name)))
 }
 
 /// Warns of what the drain will interrupt, according to a dry run of it. Returns the groups that will stay offline.
@@ -274,7 +267,7 @@ async fn announce_drain(
     Ok(stopped)
 }
 
-async fn evict(session: &Session<'_>, node: &str) -> Result<(), Failure> {
+async fn evict(session: &Session<'_>, node: &str) -> Result<Outcome, Failure> {
     // The cluster would evict a drained node without a vote, but a mistyped name must not cost a running node.
     let view = session.client.node(node).await?;
     if view.state() == model::NodeState::Paused && !view.is_voter {
@@ -286,8 +279,7 @@ async fn evict(session: &Session<'_>, node: &str) -> Result<(), Failure> {
         print_owner_lists(session, node).await?;
     }
     session.client.evict_node(node).await?;
-    session.report_done(Reply::Done, format!("Node {node} is no longer in the cluster"));
-    Ok(())
+    Ok(Outcome::done(Reply::Done, format!("Node {node} is no longer in the cluster")))
 }
 
 /// Prints the owner lists that an eviction will remove the node from.

@@ -3,6 +3,7 @@
 use super::super::Session;
 use crate::commands::storage::disk;
 use crate::exit_status::Failure;
+use crate::outcome::Outcome;
 use crate::shell;
 use crate::view::NodeView;
 use crate::wait;
@@ -58,7 +59,7 @@ pub(crate) async fn add_over_network(
     new: NodeSpec,
     code: &str,
     with_disks: bool,
-) -> Result<(), Failure> {
+) -> Result<Outcome, Failure> {
     let node = new.with_code(code)?;
     let (name, address) = (node.name.clone(), node.address.clone());
     let to_add = (!session.global.no_wait).then_some(session.global.timeout);
@@ -66,26 +67,29 @@ pub(crate) async fn add_over_network(
     let wait = AddWait { to_add, to_be_up: None };
     session.client.take_in(&node, wait, &mut Course::new(&mut listener)).await?;
     if session.global.no_wait {
-        session.report_done(Reply::Pending, format!("Node {name} was added and is joining"));
-        return Ok(());
+        return Ok(Outcome::done(Reply::Pending, format!("Node {name} was added and is joining")));
     }
     let view = NodeView::from(wait::node_up(session, &name).await?);
     if with_disks && disk::fill_available_storage(session).await.is_err() {
         session.output.warn("shared disks may be missing from Available Storage: quorate disk add --all-available");
     }
-    session.output.print_result(&view, |_| format!("{} is {} with the address {address}", view.name, view.state));
-    Ok(())
+    Ok(Outcome::new(view, move |view, _| format!("{} is {} with the address {address}", view.name, view.state)))
 }
 
 /// Replaces a node with the machine at the given address, and waits until it is Up.
-pub(crate) async fn replace_node(session: &Session<'_>, node: &str, new: NodeSpec, code: &str) -> Result<(), Failure> {
+pub(crate) async fn replace_node(
+    session: &Session<'_>,
+    node: &str,
+    new: NodeSpec,
+    code: &str,
+) -> Result<Outcome, Failure> {
     let (new, timeout) = (new.with_code(code)?, session.global.timeout);
     let wait = AddWait { to_add: Some(timeout), to_be_up: Some(timeout) };
     let mut listener = warning_listener(session);
     let view = session.client.replace_node_by(node, &new, wait, &mut Course::new(&mut listener)).await?;
     let view = NodeView::from(view);
-    session.output.print_result(&view, |_| format!("{} is {} and has replaced {node}", view.name, view.state));
-    Ok(())
+    let sentence = format!("{} is {} and has replaced {node}", view.name, view.state);
+    Ok(Outcome::new(view, |_, _| sentence))
 }
 
 impl NodeSpec {
@@ -123,7 +127,7 @@ pub(crate) async fn add_with_settings_file(
     session: &Session<'_>,
     new: NodeSpec,
     paths: NodePaths,
-) -> Result<(), Failure> {
+) -> Result<Outcome, Failure> {
     let peer_listen = new.address;
     let wait = (!session.global.no_wait).then_some(session.global.timeout);
     let mut listener = warning_listener(session);
@@ -149,14 +153,13 @@ pub(crate) async fn add_with_settings_file(
             .map_err(|error| Failure::io(format!("Cannot write {}", file.display()), &error))?;
     }
     let view = AddedView { id: settings.node_id, name: new.name, settings, settings_file: file };
-    session.output.print_result(&view, |_| match &view.settings_file {
+    Ok(Outcome::new(view, move |view, _| match &view.settings_file {
         None => view.settings.to_toml(),
         Some(file) => {
             let start = shell::quorate(&["serve", "--settings", &file.display().to_string()]);
             format!("Node {} has ID {}. Start the service on its machine with:\n  {start}", view.name, view.id)
         }
-    });
-    Ok(())
+    }))
 }
 
 fn cluster_settings(configuration: NodeConfiguration) -> ClusterSettings {

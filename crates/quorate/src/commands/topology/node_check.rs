@@ -4,21 +4,20 @@ use crate::args::topology::node_check::NodeCheckCommand;
 use crate::commands::Session;
 use crate::exit_status::Failure;
 use crate::input::node_check::settings;
+use crate::outcome::Outcome;
 use crate::render::topology::node_check::{node_check_list, node_check_page};
 use crate::view::topology::node_check::NodeCheckView;
 
-pub(crate) async fn run(session: &Session<'_>, command: NodeCheckCommand) -> Result<(), Failure> {
+pub(crate) async fn run(session: &Session<'_>, command: NodeCheckCommand) -> Result<Outcome, Failure> {
     let client = &session.client;
     match command {
         NodeCheckCommand::List => {
             let views = Vec::from_iter(client.node_checks().await?.into_iter().map(NodeCheckView::from));
-            session.output.print_result(&views, |page| node_check_list(page, &views));
-            Ok(())
+            Ok(Outcome::new(views, |views, page| node_check_list(page, views)))
         }
         NodeCheckCommand::Show { check } => {
             let view = NodeCheckView::from(client.node_check(&check).await?);
-            session.output.print_result(&view, |page| node_check_page(page, &view));
-            Ok(())
+            Ok(Outcome::new(view, |view, page| node_check_page(page, view)))
         }
         NodeCheckCommand::Create(definition) => {
             let name = &definition.check;

@@ -5,6 +5,7 @@ use crate::args::topology::quorum::{QuorumCommand as Arguments, Witness};
 use crate::commands::storage::disk;
 use crate::exit_status::Failure;
 use crate::input::cloud_witness::parse_cloud_witness;
+use crate::outcome::Outcome;
 use crate::output::Output;
 use crate::render;
 use crate::view::{DoneView, QuorumView};
@@ -20,7 +21,7 @@ use tokio::time::{Instant, sleep};
 const SECRET_TIMEOUT: Duration = Duration::from_secs(3);
 const POLL_INTERVAL: Duration = Duration::from_millis(200);
 
-pub(crate) async fn run(session: &Session<'_>, command: Arguments) -> Result<(), Failure> {
+pub(crate) async fn run(session: &Session<'_>, command: Arguments) -> Result<Outcome, Failure> {
     let client = &session.client;
     match command {
         Arguments::Force { .. } => unreachable!("it needs no cluster"),
@@ -29,11 +30,11 @@ pub(crate) async fn run(session: &Session<'_>, command: Arguments) -> Result<(),
                 let cluster = client.cluster().await?;
                 QuorumView::new(&cluster, cluster.quorum, &client.nodes().await?)
             };
-            session.output.print_result(&view, |page| render::quorum_page(page, &view));
+            Ok(Outcome::new(view, |view, page| render::quorum_page(page, view)))
         }
         Arguments::Set(Witness { file_share: Some(directory), .. }) => {
             client.set_file_share_witness(&directory, session.global.timeout).await?;
-            report_witness(session, &directory).await;
+            Ok(report_witness(session, &directory).await)
         }
         Arguments::Set(Witness { cloud: Some(url), endpoint, .. }) => {
             let found =
@@ -41,28 +42,27 @@ pub(crate) async fn run(session: &Session<'_>, command: Arguments) -> Result<(),
             let (location, secret) =
                 found.map_err(|error| Failure::usage(error.to_string()).next("quorate quorum set --help"))?;
             client.set_cloud_witness(&location, secret, session.global.timeout).await?;
-            report_witness(session, &url).await;
+            Ok(report_witness(session, &url).await)
         }
         Arguments::Set(Witness { disk: Some(disk), .. }) => {
             let set = async |disk: &str| {
                 client.set_disk_witness(disk, session.global.timeout).await.map(|()| disk.to_owned())
             };
             let disk = disk::with_online_disk(session, &disk, DiskPurpose::Witness, set).await?;
-            report_witness(session, &disk).await;
+            Ok(report_witness(session, &disk).await)
         }
         Arguments::Set(_) => {
             client.remove_witness(session.global.timeout).await?;
-            session.report_done(Reply::Done, "Only the nodes vote");
+            Ok(Outcome::done(Reply::Done, "Only the nodes vote"))
         }
     }
-    Ok(())
 }
 
-async fn report_witness(session: &Session<'_>, location: &str) {
-    session.report_done(Reply::Done, format!("{location} is the witness"));
+async fn report_witness(session: &Session<'_>, location: &str) -> Outcome {
     if !session.describe_if_planning(format!("{location} becomes the witness, if the nodes can use it.")) {
         print_validation_warnings(session, "witness").await;
     }
+    Outcome::done(Reply::Done, format!("{location} is the witness"))
 }
 
 /// Prints warnings from the validation check `check` after a setting has changed. A node that cannot reach the new

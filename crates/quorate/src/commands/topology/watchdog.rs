@@ -1,8 +1,9 @@
 //! Implements `quorate cluster watchdog`.
 
 use super::super::Session;
-use crate::commands::workloads::role::level_too_low;
+use crate::commands::level_too_low;
 use crate::exit_status::Failure;
+use crate::outcome::Outcome;
 use client::{NodeState, Object, PropertyScope, Reply};
 use model::watchdog::{CHECK, HYPERVISOR_CHECK, TIMEOUT_PROPERTY};
 use model::{Feature, Refusal, Value, Win32Code};
@@ -14,7 +15,7 @@ use tokio::time::{Instant, sleep};
 const ARM_TIMEOUT: Duration = Duration::from_secs(25);
 const POLL_INTERVAL: Duration = Duration::from_millis(100);
 
-pub(super) async fn turn_on(session: &Session<'_>, seconds: u32) -> Result<(), Failure> {
+pub(super) async fn turn_on(session: &Session<'_>, seconds: u32) -> Result<Outcome, Failure> {
     let reply = set_timeout(session, seconds).await?;
     if !session.describe_if_planning("Every node arms its watchdog.".into()) {
         let findings = wait_until_armed(session).await?;
@@ -27,13 +28,11 @@ pub(super) async fn turn_on(session: &Session<'_>, seconds: u32) -> Result<(), F
             ));
         }
     }
-    session.report_done(reply, "Watchdog fencing is on");
-    Ok(())
+    Ok(Outcome::done(reply, "Watchdog fencing is on"))
 }
 
-pub(super) async fn turn_off(session: &Session<'_>) -> Result<(), Failure> {
-    session.report_done(set_timeout(session, 0).await?, "Watchdog fencing is off");
-    Ok(())
+pub(super) async fn turn_off(session: &Session<'_>) -> Result<Outcome, Failure> {
+    Ok(Outcome::done(set_timeout(session, 0).await?, "Watchdog fencing is off"))
 }
 
 pub(super) async fn is_on(session: &Session<'_>) -> Result<bool, Refusal> {

@@ -1,22 +1,22 @@
 //! Implements `quorate web enable`, `disable`, `show` and `ca-certificate`.
 
-use crate::args::properties::Assignment;
 use crate::args::web::Enable;
-use crate::args::workloads::role::Address;
 use crate::commands::Session;
 use crate::commands::topology::quorum::print_validation_warnings;
-use crate::commands::workloads::{resource, role};
+use crate::commands::workloads::resource;
 use crate::exit_status::Failure;
 use crate::input::text_file;
+use crate::outcome::Outcome;
 use crate::render::{Cell, key_values};
-use crate::role::client_access::address_resource;
 use crate::view::DecodedProperty;
 use crate::wait::{self, ResourceGoal};
 use api::https::CHECK;
+use client::role::{Address, Assignment};
 use client::{HttpsSettings, Object, PropertyScope, Reply};
 use jiff::Timestamp;
 use model::flags::OfflineResourceFlags;
 use model::{Version, Win32Code};
+use role_planner::address_resource;
 use serde::Serialize;
 use service::certificates::{CertificateError, Identity, inspect};
 
@@ -36,10 +36,10 @@ struct HttpsView {
     sha256: Option<String>,
 }
 
-pub(super) async fn enable(session: &Session<'_>, args: Enable) -> Result<(), Failure> {
+pub(super) async fn enable(session: &Session<'_>, args: Enable) -> Result<Outcome, Failure> {
     let (cluster, level) = (session.client.cluster().await?, Version::THIRD.level.into());
     if cluster.functional_level < level {
-        return Err(role::level_too_low("HTTPS", level));
+        return Err(crate::commands::level_too_low("HTTPS", level));
     }
     let before = session.client.https_settings().await?;
     let settings = new_settings(before.clone(), &args, &cluster.name)?;
@@ -122,7 +122,7 @@ async fn add_cluster_address(session: &Session<'_>, address: Address) -> Result<
     }
     let mut planned = address_resource(format!("Cluster IP Address {text}"), address);
     // Without recovery at first, so that a mistyped address does not send Cluster Group from node to node.
-    planned.properties.push(Assignment { name: RESTART_ACTION.into(), text: Some("0".into()) });
+    planned.properties.push(Assignment::text(RESTART_ACTION, "0"));
     let id = resource::create(session, &group, &planned.name, planned.type_name, false, planned.properties).await?;
     let Err(failure) = bring_online(session, &id).await else {
         client.set_property(Object::Resource(&id), PropertyScope::Common, RESTART_ACTION, None).await?;
@@ -143,7 +143,7 @@ async fn bring_online(session: &Session<'_>, resource: &str) -> Result<(), Failu
     Ok(())
 }
 
-pub(super) async fn disable(session: &Session<'_>) -> Result<(), Failure> {
+pub(super) async fn disable(session: &Session<'_>) -> Result<Outcome, Failure> {
     let mut settings = session.client.https_settings().await?;
     if settings.is_enabled() {
         settings.session_key.clear();
@@ -152,15 +152,14 @@ pub(super) async fn disable(session: &Session<'_>) -> Result<(), Failure> {
             || Failure::failed(Win32Code::ERROR_TIMEOUT, "This node still serves HTTPS").next("quorate web show"),
         )?;
     }
-    session.report_done(Reply::Done, "HTTPS is off");
-    Ok(())
+    Ok(Outcome::done(Reply::Done, "HTTPS is off"))
 }
 
 pub(super) async fn served_url(session: &Session<'_>) -> Result<Option<String>, Failure> {
     Ok(session.client.status().await?.listen_addresses.into_iter().find(|address| address.starts_with("https://")))
 }
 
-pub(super) async fn show(session: &Session<'_>) -> Result<(), Failure> {
+pub(super) async fn show(session: &Session<'_>) -> Result<Outcome, Failure> {
     let (settings, url) = (session.client.https_settings().await?, served_url(session).await?);
     let (certificate, chain, description) = match settings.certificate.as_str() {
         "" => (
@@ -180,7 +179,7 @@ pub(super) async fn show(session: &Session<'_>) -> Result<(), Failure> {
         expires,
         sha256,
     };
-    session.output.print_result(&view, |page| {
+    Ok(Outcome::new(view, |view, page| {
         let rows = [
             ("URL", view.url.as_deref().unwrap_or("none on this node; see quorate validate")),
             ("Certificate", description),
@@ -192,18 +191,16 @@ pub(super) async fn show(session: &Session<'_>) -> Result<(), Failure> {
             true => key_values(page, &rows.map(|(name, text)| (name, Cell::new(text)))),
             false => "HTTPS is off. To turn it on, run: quorate web enable".into(),
         }
-    });
-    Ok(())
+    }))
 }
 
-pub(super) async fn print_ca_certificate(session: &Session<'_>) -> Result<(), Failure> {
+pub(super) async fn print_ca_certificate(session: &Session<'_>) -> Result<Outcome, Failure> {
     let settings = session.client.https_settings().await?;
     if settings.ca_certificate.is_empty() || !settings.certificate.is_empty() {
         return Err(Failure::refused(Win32Code::ERROR_FILE_NOT_FOUND, "The cluster does not use a CA of its own")
             .next("quorate web show"));
     }
-    session.output.print_result(&serde_json::json!({ "certificate": settings.ca_certificate }), |_| {
+    Ok(Outcome::new(serde_json::json!({ "certificate": settings.ca_certificate }), move |_, _| {
         settings.ca_certificate.clone()
-    });
-    Ok(())
+    }))
 }

@@ -5,6 +5,7 @@ mod https;
 use super::Session;
 use crate::args::web::WebCommand;
 use crate::exit_status::Failure;
+use crate::outcome::Outcome;
 use crate::shell::shell_word;
 use serde::Serialize;
 
@@ -20,7 +21,7 @@ struct PageView {
     tunnel: Option<String>,
 }
 
-pub(super) async fn run(session: &Session<'_>, command: Option<WebCommand>) -> Result<(), Failure> {
+pub(super) async fn run(session: &Session<'_>, command: Option<WebCommand>) -> Result<Outcome, Failure> {
     match command {
         None => print_login_url(session).await,
         Some(WebCommand::Enable(args)) => https::enable(session, args).await,
@@ -30,7 +31,7 @@ pub(super) async fn run(session: &Session<'_>, command: Option<WebCommand>) -> R
     }
 }
 
-async fn print_login_url(session: &Session<'_>) -> Result<(), Failure> {
+async fn print_login_url(session: &Session<'_>) -> Result<Outcome, Failure> {
     let url = session.client.open_page().await?;
     let node = session.client.status().await?.node_name;
     let tunnel = port_of(&url).map(|port| format!("ssh -N -L {port}:127.0.0.1:{port} {}", shell_word(&node)));
@@ -39,7 +40,7 @@ async fn print_login_url(session: &Session<'_>) -> Result<(), Failure> {
         .zip(url.split_once('#'))
         .map(|(base, (_, ticket))| format!("{base}#{ticket}"));
     let view = PageView { url, https_url, node, tunnel };
-    session.output.print_result(&view, |_| match &view {
+    Ok(Outcome::new(view, move |view, _| match view {
         PageView { https_url: Some(https_url), url, node, tunnel: Some(_) } => {
             format!("{https_url}\n\nThis URL works once, within ten minutes. On {node}, you can also open:\n{url}")
         }
@@ -48,8 +49,7 @@ async fn print_login_url(session: &Session<'_>) -> Result<(), Failure> {
              {tunnel}\nOr turn on HTTPS: quorate web enable"
         ),
         PageView { url, .. } => format!("{url}\n\nThis URL works once, within ten minutes."),
-    });
-    Ok(())
+    }))
 }
 
 fn port_of(url: &str) -> Option<&str> {

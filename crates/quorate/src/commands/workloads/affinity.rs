@@ -4,17 +4,18 @@ use super::super::Session;
 use crate::args::workloads::affinity::AffinityCommand as Arguments;
 use crate::commands::properties;
 use crate::exit_status::Failure;
+use crate::outcome::Outcome;
 use crate::render;
 use crate::view::AffinityRuleView;
-use client::{Object, Reply};
+use client::{Command, Object, Reply};
+use proto::command::types::AffinityCommand;
 
-pub(crate) async fn run(session: &Session<'_>, command: Arguments) -> Result<(), Failure> {
+pub(crate) async fn run(session: &Session<'_>, command: Arguments) -> Result<Outcome, Failure> {
     let client = &session.client;
     match command {
         Arguments::List => {
             let views: Vec<_> = client.affinity_rules().await?.into_iter().map(AffinityRuleView::from).collect();
-            session.output.print_result(&views, |page| render::affinity_rule_list(page, &views));
-            Ok(())
+            Ok(Outcome::new(views, |views, page| render::affinity_rule_list(page, views)))
         }
         Arguments::Show { rule } => show(session, &rule).await,
         Arguments::Create { rule, kind, groups, enabled } => {
@@ -23,17 +24,15 @@ pub(crate) async fn run(session: &Session<'_>, command: Arguments) -> Result<(),
         }
         Arguments::Delete { rule } => {
             client.delete_affinity_rule(&rule).await?;
-            session.report_done(Reply::Done, format!("Deleted affinity rule {rule}"));
-            Ok(())
+            Ok(Outcome::done(Reply::Done, format!("Deleted affinity rule {rule}")))
         }
         Arguments::Add { rule, groups } => {
             for group in &groups {
                 // Check all names before adding the first group, in case one is mistyped.
                 client.group(group).await?;
             }
-            for group in &groups {
-                client.add_group_to_affinity_rule(&rule, group).await?;
-            }
+            let add = |group| Command::Affinity(AffinityCommand::AddGroup { rule: rule.clone(), group });
+            client.execute_all(groups.into_iter().map(add).collect()).await?;
             show(session, &rule).await
         }
         Arguments::Remove { rule, group } => {
@@ -47,8 +46,7 @@ pub(crate) async fn run(session: &Session<'_>, command: Arguments) -> Result<(),
     }
 }
 
-async fn show(session: &Session<'_>, rule: &str) -> Result<(), Failure> {
+async fn show(session: &Session<'_>, rule: &str) -> Result<Outcome, Failure> {
     let view = AffinityRuleView::from(session.client.affinity_rule(rule).await?);
-    session.output.print_result(&view, |page| render::affinity_rule_page(page, &view));
-    Ok(())
+    Ok(Outcome::new(view, |view, page| render::affinity_rule_page(page, view)))
 }

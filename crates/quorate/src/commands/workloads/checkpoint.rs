@@ -3,10 +3,11 @@
 use super::super::Session;
 use crate::args::workloads::resource::CheckpointChange;
 use crate::exit_status::Failure;
+use crate::outcome::Outcome;
 use crate::render;
 use crate::view::CheckpointView;
 
-pub(crate) async fn run(session: &Session<'_>, resource: &str, change: CheckpointChange) -> Result<(), Failure> {
+pub(crate) async fn run(session: &Session<'_>, resource: &str, change: CheckpointChange) -> Result<Outcome, Failure> {
     let client = &session.client;
     if !change.add.is_empty() {
         client.add_checkpoints(resource, &change.add).await?;
@@ -16,6 +17,5 @@ pub(crate) async fn run(session: &Session<'_>, resource: &str, change: Checkpoin
     }
     let views: Vec<CheckpointView> =
         client.checkpoints(resource).await?.into_iter().map(CheckpointView::from).collect();
-    session.output.print_result(&views, |page| render::checkpoint_list(page, &views));
-    Ok(())
+    Ok(Outcome::new(views, |views, page| render::checkpoint_list(page, views)))
 }

@@ -2,6 +2,7 @@
 
 use super::super::Session;
 use crate::exit_status::Failure;
+use crate::outcome::Outcome;
 use crate::render::printable;
 use crate::view::{DecodedProperty, GroupView, ResourceView};
 use crate::wait;
@@ -15,7 +16,7 @@ pub(super) async fn group_property(session: &Session<'_>, group: &str, name: &st
     Ok(properties.find(|it| it.name == name).and_then(|it| DecodedProperty::new(it).value))
 }
 
-async fn is_template(session: &Session<'_>, group: &str) -> Result<bool, Failure> {
+pub(super) async fn is_template(session: &Session<'_>, group: &str) -> Result<bool, Failure> {
     Ok(matches!(group_property(session, group, COPIES).await?, Some(Value::Dword(1..))))
 }
 
@@ -40,16 +41,16 @@ pub(super) async fn of_resource(
     Ok(Some(all.filter(|it| it.name == copy_name(&resource.name, &it.owner)).collect()))
 }
 
-/// Prints the state of a group after an operation. The owner of a template means nothing, so it is left out.
-pub(super) async fn print_group_state(session: &Session<'_>, view: &GroupView) {
+/// Reports the state of a group after an operation. The owner of a template means nothing, so it is left out.
+pub(super) async fn group_state(session: &Session<'_>, view: GroupView) -> Outcome {
     let summary = summary(session, &view.id, &view.name, view.reason.as_deref()).await;
-    session.output.print_result(view, |_| summary.unwrap_or_else(|| wait::group_sentence(view)));
+    Outcome::new(view, |view, _| summary.unwrap_or_else(|| wait::group_sentence(view)))
 }
 
-/// Like [`print_group_state`], for a resource.
-pub(super) async fn print_resource_state(session: &Session<'_>, view: &ResourceView) {
+/// Like [`group_state`], for a resource.
+pub(super) async fn resource_state(session: &Session<'_>, view: ResourceView) -> Outcome {
     let summary = summary(session, &view.group, &view.name, view.status_text.as_deref()).await;
-    session.output.print_result(view, |_| summary.unwrap_or_else(|| wait::resource_sentence(view)));
+    Outcome::new(view, |view, _| summary.unwrap_or_else(|| wait::resource_sentence(view)))
 }
 
 /// The operation has succeeded by now, so an error here only affects the wording.

@@ -2,16 +2,18 @@
 
 use super::super::Session;
 use super::{copies, group_online, group_set};
+use crate::args::Global;
 use crate::args::workloads::group::{GroupCommand as Arguments, MoveOptions, OnlineOptions};
 use crate::args::workloads::resource::MaintenanceMode;
 use crate::commands::properties;
 use crate::exit_status::Failure;
+use crate::outcome::Outcome;
 use crate::render;
 use crate::view::{GroupDetailView, GroupView, ResourceView};
 use crate::wait::{self, GroupGoal};
 use api::node_check::GROUP_CHECKS;
 use client::ObjectKind;
-use client::{Command, Object, PropertyScope, Reply};
+use client::{Command, Object, PropertyChange, PropertyScope, Reply};
 use model::flags::{MoveFlags, OfflineGroupFlags, OfflineResourceFlags, OnlineGroupFlags};
 use model::{NodeId, Refusal, ResourceState, Value, Win32Code};
 use proto::command::types::ResourceCommand;
@@ -20,7 +22,7 @@ use proto::command::types::ResourceCommand;
 pub(crate) const WAITING_IN_QUEUE_FOR_MOVE: u64 = 0x4;
 const FORBIDDEN_NODES: &str = "ForbiddenNodes";
 
-pub(crate) async fn run(session: &Session<'_>, command: Arguments) -> Result<(), Failure> {
+pub(crate) async fn run(session: &Session<'_>, command: Arguments) -> Result<Outcome, Failure> {
     let client = &session.client;
     match command {
         Arguments::List => list(session).await,
@@ -45,6 +47,7 @@ pub(crate) async fn run(session: &Session<'_>, command: Arguments) -> Result<(),
                 .for_each(ObjectKind::Group, &groups, async |session, it| offline(session, it, ignore_locked).await)
                 .await
         }
+        Arguments::Restart { groups } => session.for_each(ObjectKind::Group, &groups, restart).await,
         Arguments::Move { group, node, options } => move_group(session, group, node, &options).await,
         Arguments::Cancel { group } => {
             run_operation(session, &group, client.cancel_group_operation(&group), GroupGoal::Settled).await
@@ -59,13 +62,12 @@ pub(crate) async fn run(session: &Session<'_>, command: Arguments) -> Result<(),
     }
 }
 
-async fn list(session: &Session<'_>) -> Result<(), Failure> {
+async fn list(session: &Session<'_>) -> Result<Outcome, Failure> {
     let views: Vec<GroupView> = session.client.groups().await?.into_iter().map(GroupView::from).collect();
-    session.output.print_result(&views, |page| render::group_list(page, &views));
-    Ok(())
+    Ok(Outcome::new(views, |views, page| render::group_list(page, views)))
 }
 
-pub(crate) async fn show(session: &Session<'_>, name: &str) -> Result<(), Failure> {
+pub(crate) async fn show(session: &Session<'_>, name: &str) -> Result<Outcome, Failure> {
     let group = GroupView::from(session.client.group(name).await?);
     let resources = session.client.resources_of(&group.id).await?.into_iter();
     let resource_details = resources.map(ResourceView::from).collect();
@@ -73,11 +75,10 @@ pub(crate) async fn show(session: &Session<'_>, name: &str) -> Result<(), Failur
     let node_checks = list_property(session, &group.id, GROUP_CHECKS).await?.unwrap_or_default();
     let copies = copies::of_group(session, &group).await?;
     let view = GroupDetailView { group, resource_details, forbidden_nodes, node_checks, copies };
-    session.output.print_result(&view, |page| render::group_page(page, &view));
-    Ok(())
+    Ok(Outcome::new(view, |view, page| render::group_page(page, view)))
 }
 
-async fn create(session: &Session<'_>, name: &str, group_type: u32, owner: Option<String>) -> Result<(), Failure> {
+async fn create(session: &Session<'_>, name: &str, group_type: u32, owner: Option<String>) -> Result<Outcome, Failure> {
     let id = match owner {
         Some(node) => {
             let node = NodeId(session.client.node(&node).await?.id);
@@ -88,24 +89,40 @@ async fn create(session: &Session<'_>, name: &str, group_type: u32, owner: Optio
     show(session, &id.to_string()).await
 }
 
-async fn offline(session: &Session<'_>, group: &str, ignore_locked: bool) -> Result<(), Failure> {
+pub(super) async fn offline(session: &Session<'_>, group: &str, ignore_locked: bool) -> Result<Outcome, Failure> {
     let flags = if ignore_locked { OfflineGroupFlags::IGNORE_RESOURCE_STATUS } else { OfflineGroupFlags::NONE };
     cancel_starts(session, group).await?;
     run_operation(session, group, session.client.offline_group_with(group, flags), GroupGoal::Offline).await
 }
 
-pub(super) async fn delete(session: &Session<'_>, group: &str, force: bool) -> Result<(), Failure> {
+/// The copies of a template restart one at a time, so that one of them always runs.
+async fn restart(session: &Session<'_>, group: &str) -> Result<Outcome, Failure> {
+    let client = &session.client;
+    // The next step has to wait for the one before it. A plan shows the settled state at once.
+    let global = Global { no_wait: session.global.plan, ..session.global.clone() };
+    let waiting = Session { client: client.clone(), output: session.output, global: &global };
+    if copies::is_template(session, group).await? {
+        for first in client.resources_of(group).await?.iter().filter(|resource| resource.dependencies.is_empty()) {
+            drop(super::resource::restart(&waiting, &first.id).await?);
+        }
+        return Ok(copies::group_state(session, client.group(group).await?.into()).await);
+    }
+    drop(offline(&waiting, group, false).await?);
+    run_operation(session, group, client.online_group(group, None), GroupGoal::Online(None))
+        .await
+        .map_err(Failure::after_changes)
+}
+
+pub(super) async fn delete(session: &Session<'_>, group: &str, force: bool) -> Result<Outcome, Failure> {
     let id = session.client.group(group).await?.id;
     let reply = session.client.delete_group(group, force).await?;
     if reply == Reply::Pending && session.global.no_wait {
-        session.report_done(reply, format!("Deleting {group}"));
-        return Ok(());
+        return Ok(Outcome::done(reply, format!("Deleting {group}")));
     }
     if reply == Reply::Pending {
         wait::group_deleted(session, group, &id).await?;
     }
-    session.report_done(Reply::Done, format!("Deleted group {group}"));
-    Ok(())
+    Ok(Outcome::done(Reply::Done, format!("Deleted group {group}")))
 }
 
 fn online_flags(options: &OnlineOptions) -> OnlineGroupFlags {
@@ -144,7 +161,7 @@ async fn move_group(
     group: String,
     node: Option<String>,
     options: &MoveOptions,
-) -> Result<(), Failure> {
+) -> Result<Outcome, Failure> {
     let parameters = options.parameter.iter().map(|text| parse_move_parameter(text)).collect::<Result<_, _>>()?;
     let moving = session.client.move_group_with(&group, node.as_deref(), move_flags(options), parameters);
     run_operation(session, &group, moving, GroupGoal::Moved(node.clone())).await
@@ -156,25 +173,22 @@ pub(crate) async fn run_operation(
     name: &str,
     operation: impl Future<Output = Result<Reply, Refusal>>,
     goal: GroupGoal,
-) -> Result<(), Failure> {
+) -> Result<Outcome, Failure> {
     let before = session.client.group(name).await?;
     let reply = operation.await?;
     if reply == Reply::Pending && session.global.no_wait {
-        session.report_done(reply, goal.progress_message(&before.name));
-        return Ok(());
+        return Ok(Outcome::done(reply, goal.progress_message(&before.name)));
     }
     let queued = session.client.group(&before.id).await?.status_information & WAITING_IN_QUEUE_FOR_MOVE != 0;
     if reply == Reply::Pending && matches!(goal, GroupGoal::Moved(_)) && queued {
-        session.report_done(reply, format!("The move of {} is queued until it becomes possible", before.name));
-        return Ok(());
+        return Ok(Outcome::done(reply, format!("The move of {} is queued until it becomes possible", before.name)));
     }
     let after = if reply == Reply::Pending {
         wait::group(session, before, &goal).await?
     } else {
         session.client.group(&before.id).await?
     };
-    copies::print_group_state(session, &GroupView::from(after)).await;
-    Ok(())
+    Ok(copies::group_state(session, GroupView::from(after)).await)
 }
 
 /// Aborts resources that are still starting, so that a hung start cannot keep the group from going offline.
@@ -191,15 +205,17 @@ async fn cancel_starts(session: &Session<'_>, group: &str) -> Result<(), Failure
     Ok(())
 }
 
-async fn maintenance(session: &Session<'_>, group: &str, on: bool) -> Result<(), Failure> {
+async fn maintenance(session: &Session<'_>, group: &str, on: bool) -> Result<Outcome, Failure> {
     let command_for = |resource: String| ResourceCommand::SetMaintenance { resource, on };
-    for_each_resource(session, group, &[()], |resource, ()| command_for(resource)).await?;
+    // Maintenance mode is not configuration, so it cannot be part of a transaction.
+    for command in commands_for_resources(session, group, &[()], |resource, ()| command_for(resource)).await? {
+        session.client.execute(&command).await?;
+    }
     let mode = if on { "in maintenance mode" } else { "no longer in maintenance mode" };
-    session.report_done(Reply::Done, format!("The resources of group {group} are {mode}"));
-    Ok(())
+    Ok(Outcome::done(Reply::Done, format!("The resources of group {group} are {mode}")))
 }
 
-async fn pin(session: &Session<'_>, group: &str, pinned: bool) -> Result<(), Failure> {
+async fn pin(session: &Session<'_>, group: &str, pinned: bool) -> Result<Outcome, Failure> {
     let value = Some(Value::Dword(pinned.into()));
     let set = session.client.set_property(Object::Group(group), PropertyScope::Common, "LockedFromMoving", value);
     let sentence = if pinned { "is pinned: requests to move it are refused" } else { "may be moved again" };
@@ -211,11 +227,12 @@ async fn list_property(session: &Session<'_>, group: &str, name: &str) -> Result
     Ok(copies::group_property(session, group, name).await?.map(|value| value.texts().to_vec()))
 }
 
-async fn set_allowed(session: &Session<'_>, group: &str, nodes: &[String], allowed: bool) -> Result<(), Failure> {
+async fn set_allowed(session: &Session<'_>, group: &str, nodes: &[String], allowed: bool) -> Result<Outcome, Failure> {
     let (client, forbidden) = (&session.client, list_property(session, group, FORBIDDEN_NODES).await?);
+    let mut steps = Vec::new();
     // A ban from a lower functional level is in the possible owners of the resources.
     if forbidden.is_none() || allowed && !client.resources_of(group).await?.is_empty() {
-        for_each_resource(session, group, nodes, |resource, node| match allowed {
+        steps = commands_for_resources(session, group, nodes, |resource, node| match allowed {
             true => ResourceCommand::AddPossibleOwner { resource, node: node.clone() },
             false => ResourceCommand::RemovePossibleOwner { resource, node: node.clone() },
         })
@@ -228,28 +245,23 @@ async fn set_allowed(session: &Session<'_>, group: &str, nodes: &[String], allow
             names.extend((!allowed).then_some(node.name));
         }
         names.sort();
-        client
-            .set_property(
-                Object::Group(group),
-                PropertyScope::Common,
-                FORBIDDEN_NODES,
-                (!names.is_empty()).then_some(Value::MultiSz(names)),
-            )
-            .await?;
+        let value = (!names.is_empty()).then_some(Value::MultiSz(names));
+        let changes = vec![PropertyChange { name: FORBIDDEN_NODES.into(), value }];
+        steps.push(Object::Group(group).set_properties_command(PropertyScope::Common, changes));
     }
+    client.execute_all(steps).await?;
     let may = if allowed { "may run" } else { "may no longer run" };
-    session.report_done(Reply::Done, format!("Group {group} {may} on {}", nodes.join(", ")));
-    Ok(())
+    Ok(Outcome::done(Reply::Done, format!("Group {group} {may} on {}", nodes.join(", "))))
 }
 
-/// Executes a command for each combination of a group's resource and an item of `items`. Skips those that would change
-/// nothing, and executes none if any would be refused.
-async fn for_each_resource<T>(
+/// Returns a command for each combination of a group's resource and an item of `items`. Skips those that would change
+/// nothing, and fails if any would be refused.
+async fn commands_for_resources<T>(
     session: &Session<'_>,
     group: &str,
     items: &[T],
     command: impl Fn(String, &T) -> ResourceCommand,
-) -> Result<(), Failure> {
+) -> Result<Vec<Command>, Failure> {
     let client = &session.client;
     let resources = client.resources_of(group).await?;
     if resources.is_empty() {
@@ -272,13 +284,10 @@ async fn for_each_resource<T>(
             Err(refusal) => return Err(refusal.into()),
         }
     }
-    for command in &commands {
-        client.execute(command).await?;
-    }
-    Ok(())
+    Ok(commands)
 }
 
-async fn owners(session: &Session<'_>, group: String, nodes: Vec<String>, clear: bool) -> Result<(), Failure> {
+async fn owners(session: &Session<'_>, group: String, nodes: Vec<String>, clear: bool) -> Result<Outcome, Failure> {
     if !nodes.is_empty() || clear {
         for node in &nodes {
             // Look up each node first, because setting the list reports an unknown node with a different code.
@@ -287,6 +296,5 @@ async fn owners(session: &Session<'_>, group: String, nodes: Vec<String>, clear:
         session.client.set_preferred_owners(&group, &nodes).await?;
     }
     let owners = session.client.group(&group).await?.preferred_owners;
-    session.output.print_result(&owners, |_| render::lines(&owners, "No preferred owners."));
-    Ok(())
+    Ok(Outcome::new(owners, |owners, _| render::lines(owners, "No preferred owners.")))
 }

@@ -3,6 +3,7 @@
 use super::group::run_operation;
 use crate::commands::Session;
 use crate::exit_status::Failure;
+use crate::outcome::Outcome;
 use crate::view::GroupView;
 use crate::wait::{self, GroupGoal};
 use client::Reply;
@@ -18,7 +19,7 @@ pub(super) async fn run(
     names: &[String],
     node: Option<String>,
     flags: OnlineGroupFlags,
-) -> Result<(), Failure> {
+) -> Result<Outcome, Failure> {
     let goal = GroupGoal::Online(node.clone());
     if let [name] = names {
         let online = session.client.online_group_with(name, node.as_deref(), flags);
@@ -27,8 +28,7 @@ pub(super) async fn run(
     let groups = resolve(session, names).await?;
     let pending = request(session, &groups, node, flags).await?;
     if session.global.no_wait && !pending.is_empty() {
-        session.report_done(Reply::Pending, goal.progress_message(&format!("{} groups", groups.len())));
-        return Ok(());
+        return Ok(Outcome::done(Reply::Pending, goal.progress_message(&format!("{} groups", groups.len()))));
     }
     let mut views = Vec::new();
     for group in groups {
@@ -39,8 +39,7 @@ pub(super) async fn run(
         };
         views.push(GroupView::from(after));
     }
-    session.output.print_result(&views, |_| views.iter().map(wait::group_sentence).collect::<Vec<_>>().join("\n"));
-    Ok(())
+    Ok(Outcome::new(views, |views, _| views.iter().map(wait::group_sentence).collect::<Vec<_>>().join("\n")))
 }
 
 /// Looks up all groups first, so that a mistyped name changes nothing.

@@ -4,14 +4,17 @@ use super::super::Session;
 use crate::args::workloads::group_set::{GroupDependencyChange, GroupSetCommand as Arguments, SetDependencyChange};
 use crate::commands::properties;
 use crate::exit_status::Failure;
+use crate::outcome::Outcome;
 use crate::render;
 use crate::view::{GroupSetView, GroupView};
 use client::{GroupDependency, Object};
+use proto::command::Command;
+use proto::command::types::GroupSetCommand;
 
 use schemars::JsonSchema;
 use serde::Serialize;
 
-pub(crate) async fn run(session: &Session<'_>, command: Arguments) -> Result<(), Failure> {
+pub(crate) async fn run(session: &Session<'_>, command: Arguments) -> Result<Outcome, Failure> {
     let client = &session.client;
     match command {
         Arguments::List => list(session).await,
@@ -26,18 +29,14 @@ pub(crate) async fn run(session: &Session<'_>, command: Arguments) -> Result<(),
             session.apply_change(client.rename_group_set(&set, &name), sentence).await
         }
         Arguments::Add { set, groups } => {
-            for group in groups {
-                let sentence = format!("Added group {group} to group set {set}");
-                session.apply_change(client.add_to_group_set(&set, &group), sentence).await?;
-            }
-            Ok(())
+            let sentence = format!("Added group {} to group set {set}", groups.join(", "));
+            let add = |group| Command::GroupSet(GroupSetCommand::AddGroup { set: set.clone(), group });
+            session.apply_change(client.execute_all(groups.into_iter().map(add).collect()), sentence).await
         }
         Arguments::Remove { set, groups } => {
-            for group in groups {
-                let sentence = format!("Removed group {group} from group set {set}");
-                session.apply_change(client.remove_from_group_set(&set, &group), sentence).await?;
-            }
-            Ok(())
+            let sentence = format!("Removed group {} from group set {set}", groups.join(", "));
+            let remove = |group| Command::GroupSet(GroupSetCommand::RemoveGroup { set: set.clone(), group });
+            session.apply_change(client.execute_all(groups.into_iter().map(remove).collect()), sentence).await
         }
         Arguments::Set { set, properties: assignments } => {
             properties::set(session, Object::GroupSet(&set), &assignments, &format!("group set {set}")).await
@@ -47,19 +46,17 @@ pub(crate) async fn run(session: &Session<'_>, command: Arguments) -> Result<(),
     }
 }
 
-async fn list(session: &Session<'_>) -> Result<(), Failure> {
+async fn list(session: &Session<'_>) -> Result<Outcome, Failure> {
     let views: Vec<GroupSetView> = session.client.group_sets().await?.into_iter().map(GroupSetView::from).collect();
-    session.output.print_result(&views, |page| render::group_set_list(page, &views));
-    Ok(())
+    Ok(Outcome::new(views, |views, page| render::group_set_list(page, views)))
 }
 
-async fn show(session: &Session<'_>, set: &str) -> Result<(), Failure> {
+async fn show(session: &Session<'_>, set: &str) -> Result<Outcome, Failure> {
     let view = GroupSetView::from(session.client.group_set(set).await?);
-    session.output.print_result(&view, |page| render::group_set_page(page, &view));
-    Ok(())
+    Ok(Outcome::new(view, |view, page| render::group_set_page(page, view)))
 }
 
-async fn create(session: &Session<'_>, name: &str, groups: Vec<String>) -> Result<(), Failure> {
+async fn create(session: &Session<'_>, name: &str, groups: Vec<String>) -> Result<Outcome, Failure> {
     let id = session.client.create_group_set(name).await?;
     for group in groups {
         session.client.add_to_group_set(&id.to_string(), &group).await?;
@@ -75,7 +72,7 @@ struct SetDependenciesView {
     depends_on: Vec<String>,
 }
 
-async fn depend(session: &Session<'_>, set: &str, change: SetDependencyChange) -> Result<(), Failure> {
+async fn depend(session: &Session<'_>, set: &str, change: SetDependencyChange) -> Result<Outcome, Failure> {
     let client = &session.client;
     match change {
         SetDependencyChange { on: Some(expression), .. } => client.set_group_set_dependencies(set, &expression).await?,
@@ -89,11 +86,10 @@ async fn depend(session: &Session<'_>, set: &str, change: SetDependencyChange) -
     }
     let set = client.group_set(set).await?;
     let view = SetDependenciesView { group_set: set.name, depends_on: set.depends_on };
-    session.output.print_result(&view, |_| match view.depends_on.as_slice() {
+    Ok(Outcome::new(view, |view, _| match view.depends_on.as_slice() {
         [] => format!("{} does not depend on any other set.", view.group_set),
         sets => format!("{} starts after {}", view.group_set, sets.join(", ")),
-    });
-    Ok(())
+    }))
 }
 
 /// Output of `group depend -o json`.
@@ -110,7 +106,7 @@ pub(crate) async fn depend_group(
     session: &Session<'_>,
     group: String,
     change: GroupDependencyChange,
-) -> Result<(), Failure> {
+) -> Result<Outcome, Failure> {
     let change = match change {
         GroupDependencyChange { on: Some(expression), .. } => Some(GroupDependency::Set { expression }),
         GroupDependencyChange { add: Some(provider), .. } | GroupDependencyChange { other: Some(provider), .. } => {
@@ -125,13 +121,12 @@ pub(crate) async fn depend_group(
     }
     let GroupView { name, depends_on, depends_on_set, .. } = session.client.group(&group).await?.into();
     let view = GroupDependenciesView { group: name, depends_on, depends_on_set };
-    session.output.print_result(&view, |_| {
+    Ok(Outcome::new(view, move |view, _| {
         let set = view.depends_on_set.iter().map(|set| format!("group set {set}"));
         let all: Vec<String> = view.depends_on.iter().cloned().chain(set).collect();
         match all.is_empty() {
             true => format!("{} does not depend on any other group.", view.group),
             false => format!("{} starts after {}", view.group, all.join(", ")),
         }
-    });
-    Ok(())
+    }))
 }

@@ -8,7 +8,6 @@ pub(crate) mod group;
 mod group_online;
 pub(crate) mod group_set;
 pub(crate) mod replica;
-mod replicated_database;
 pub(crate) mod resource;
 pub(crate) mod resource_type;
 pub(crate) mod role;

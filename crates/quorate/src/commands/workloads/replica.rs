@@ -3,17 +3,18 @@
 use crate::args::workloads::replica::ReplicaCommand;
 use crate::commands::Session;
 use crate::exit_status::Failure;
+use crate::outcome::Outcome;
 use crate::render::workloads::replica::replica_list;
 use crate::view::workloads::replica::ReplicaView;
 use client::Reply;
 use replication::Change;
 use replication::request::{Operation, Request};
 
-pub(crate) async fn run(session: &Session<'_>, command: ReplicaCommand) -> Result<(), Failure> {
+pub(crate) async fn run(session: &Session<'_>, command: ReplicaCommand) -> Result<Outcome, Failure> {
     match command {
         ReplicaCommand::List => {
             let views = Vec::from_iter(session.client.replicas().await?.into_iter().map(ReplicaView::from));
-            session.output.print_result(&views, |page| replica_list(page, &views));
+            Ok(Outcome::new(views, |views, page| replica_list(page, views)))
         }
         ReplicaCommand::ForcePromotion { group, node, .. } => {
             let node = match node {
@@ -23,13 +24,12 @@ pub(crate) async fn run(session: &Session<'_>, command: ReplicaCommand) -> Resul
             if session.describe_if_planning(format!(
                 "{group} continues without its missing replicas. Commits that only they have are lost."
             )) {
-                return Ok(());
+                return Ok(Outcome::default());
             }
             let request =
                 Request { resource: group.clone(), attempt: 0, operation: Operation::Submit(Change::Force { node }) };
             crate::replica::call::<()>(&session.client, &request).await?;
-            session.report_done(Reply::Done, format!("{group} no longer waits for the data of its missing replicas"));
+            Ok(Outcome::done(Reply::Done, format!("{group} no longer waits for the data of its missing replicas")))
         }
     }
-    Ok(())
 }

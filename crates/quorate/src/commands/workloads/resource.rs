@@ -3,21 +3,23 @@
 use super::super::Session;
 use super::checkpoint;
 use super::copies;
-use crate::args::properties::{Assignment, Set};
+use crate::args::properties::Assignment;
 use crate::args::workloads::resource::{
     DependencyChange, MaintenanceMode, OfflineOptions, OnlineOptions, ResourceCommand as Arguments,
 };
 use crate::commands::properties;
 use crate::exit_status::Failure;
+use crate::outcome::Outcome;
 use crate::render;
 use crate::view::UsageView;
 use crate::view::{LogLineView, ResourceDetailView, ResourceView};
 use crate::wait::{self, ResourceGoal};
+use client::{Command, Object, PropertyScope, Reply};
 use client::{ControlResourceRequest, ObjectKind};
-use client::{Object, PropertyScope, Reply};
 use model::Win32Code;
 use model::flags::{OfflineResourceFlags, OnlineResourceFlags};
 use model::{Refusal, ResourceState, fold, shell_word};
+use proto::command::types::ResourceCommand;
 use resource_schema::LEFTOVER;
 use resource_schema::control_codes::{GET_USAGE, SEND_SIGNAL};
 use resource_schema::ocf::AgentName;
@@ -29,7 +31,7 @@ const LOG_TAIL_LINES: u32 = 5;
 /// The owner may be the very node that hangs.
 const USAGE_TIMEOUT: std::time::Duration = std::time::Duration::from_secs(1);
 
-pub(crate) async fn run(session: &Session<'_>, command: Arguments) -> Result<(), Failure> {
+pub(crate) async fn run(session: &Session<'_>, command: Arguments) -> Result<Outcome, Failure> {
     let client = &session.client;
     match command {
         Arguments::List { group } => list(session, group).await,
@@ -95,18 +97,52 @@ pub(crate) async fn create(
     separate_monitor: bool,
     properties: Vec<Assignment>,
 ) -> Result<String, Failure> {
-    let id = session.client.create_resource(group, name, type_name, separate_monitor).await?.to_string();
-    let Err(failure) = set_initial_properties(session, &id, properties).await else { return Ok(id) };
-    // Roll back, so that a refused command changes nothing. If the deletion fails, `resource list` shows the resource.
-    let _ = session.client.delete_resource(&id).await;
-    Err(failure.next(format!("quorate resource-type properties {} --private", shell_word(type_name))))
+    let (id, steps) = creation_steps(session, group, name, type_name, separate_monitor, properties).await?;
+    session.client.execute_all(steps).await.map_err(|refusal| suggest_properties(refusal, type_name))?;
+    Ok(id)
 }
 
-async fn delete(session: &Session<'_>, resource: &str) -> Result<(), Failure> {
+/// Returns the ID of a new resource, and the steps that create it with its properties.
+pub(super) async fn creation_steps(
+    session: &Session<'_>,
+    group: &str,
+    name: &str,
+    type_name: &str,
+    separate_monitor: bool,
+    properties: Vec<Assignment>,
+) -> Result<(String, Vec<Command>), Failure> {
+    let id = model::ResourceId(super::super::new_id());
+    let create = ResourceCommand::Create {
+        id,
+        group: group.into(),
+        name: name.into(),
+        type_name: type_name.into(),
+        separate_monitor,
+    };
+    let changes = properties::initial_changes(session, &create, properties)
+        .await
+        .map_err(|failure| Failure { refusal: suggest_properties(failure.refusal, type_name), ..failure })?;
+    let set = properties::commands(Object::Resource(&id.to_string()), changes);
+    Ok((id.to_string(), [Command::Resource(create)].into_iter().chain(set).collect()))
+}
+
+/// The usual suggestion for a wrong property names the resource, which does not exist.
+pub(super) fn suggest_properties(refusal: Refusal, type_name: &str) -> Refusal {
+    let is_about_a_property = matches!(
+        refusal.code,
+        Win32Code::ERROR_INVALID_PARAMETER
+            | Win32Code::ERROR_CLUSTER_PARAMETER_OUT_OF_BOUNDS
+            | Win32Code::ERROR_CLUSTER_PROPERTY_DATA_TYPE_MISMATCH
+    );
+    let next = format!("quorate resource-type properties {} --private", shell_word(type_name));
+    if is_about_a_property { refusal.next(next) } else { refusal }
+}
+
+async fn delete(session: &Session<'_>, resource: &str) -> Result<Outcome, Failure> {
     session.apply_change(session.client.delete_resource(resource), format!("Deleted resource {resource}")).await
 }
 
-async fn online(session: &Session<'_>, resource: &str, options: &OnlineOptions) -> Result<(), Failure> {
+async fn online(session: &Session<'_>, resource: &str, options: &OnlineOptions) -> Result<Outcome, Failure> {
     run_operation(
         session,
         resource,
@@ -116,33 +152,32 @@ async fn online(session: &Session<'_>, resource: &str, options: &OnlineOptions) 
     .await
 }
 
-async fn offline(session: &Session<'_>, resource: &str, options: &OfflineOptions) -> Result<(), Failure> {
+async fn offline(session: &Session<'_>, resource: &str, options: &OfflineOptions) -> Result<Outcome, Failure> {
     // A hung start can only be killed, not stopped gracefully.
     let force = options.force || session.client.resource(resource).await?.state() == ResourceState::OnlinePending;
     let offline = session.client.offline_resource_with(resource, offline_flags(&OfflineOptions { force, ..*options }));
     run_operation(session, resource, offline, ResourceGoal::Offline).await
 }
 
-async fn restart(session: &Session<'_>, resource: &str) -> Result<(), Failure> {
+pub(super) async fn restart(session: &Session<'_>, resource: &str) -> Result<Outcome, Failure> {
     run_operation(session, resource, session.client.restart_resource(resource), ResourceGoal::Restarted).await
 }
 
-async fn send_signal(session: &Session<'_>, resource: &str, signal: &str) -> Result<(), Failure> {
+async fn send_signal(session: &Session<'_>, resource: &str, signal: &str) -> Result<Outcome, Failure> {
     let unknown = || {
         Failure::usage(format!("{signal:?} is not a signal that can be sent")).next("quorate resource signal --help")
     };
     let signal = resource_types::context::process::Signal::parse(signal).ok_or_else(unknown)?.to_string();
     let view = session.client.resource(resource).await?;
     if session.describe_if_planning(format!("The main process of {} gets {signal}.", view.name)) {
-        return Ok(());
+        return Ok(Outcome::default());
     }
     let mut targets = copies::of_resource(session, &view).await?.unwrap_or_default();
     targets.retain(|copy| copy.state() == ResourceState::Online);
     for target in if targets.is_empty() { vec![view] } else { targets } {
         control(session, &target, SEND_SIGNAL, &signal).await?;
     }
-    session.report_done(Reply::Done, format!("Sent {signal} to {resource}"));
-    Ok(())
+    Ok(Outcome::done(Reply::Done, format!("Sent {signal} to {resource}")))
 }
 
 /// Has the owner of an online resource execute one of our own control codes, and returns the output.
@@ -176,29 +211,15 @@ pub(super) async fn control(
         .next(format!("quorate resource show {}", shell_word(&resource.name))))
 }
 
-async fn confirm_stopped(session: &Session<'_>, resource: &str) -> Result<(), Failure> {
+async fn confirm_stopped(session: &Session<'_>, resource: &str) -> Result<Outcome, Failure> {
     let name = session.client.resource(resource).await?.name;
     if session.describe_if_planning(format!(
         "The cluster takes your word that nothing is left of {name}, and may start it on another node."
     )) {
-        return Ok(());
+        return Ok(Outcome::default());
     }
     let confirm = async { session.client.confirm_resource_stopped(resource).await.map(|()| Reply::Pending) };
     run_operation(session, resource, confirm, ResourceGoal::Stopped).await
-}
-
-/// Sets the initial properties of a new resource.
-pub(crate) async fn set_initial_properties(
-    session: &Session<'_>,
-    resource: &str,
-    assignments: Vec<Assignment>,
-) -> Result<(), Failure> {
-    let set = Set { assignments, private: false, reset: false, syntax: None };
-    let object = Object::Resource(resource);
-    for (scope, changes) in properties::scoped_changes(session, object, &set).await? {
-        session.client.set_properties(object, scope, changes).await?;
-    }
-    Ok(())
 }
 
 async fn warn_if_agent_unclassified(session: &Session<'_>, resource: &str, type_name: &str) -> Result<(), Failure> {
@@ -239,7 +260,7 @@ fn offline_flags(options: &OfflineOptions) -> OfflineResourceFlags {
     flags.into_iter().filter(|(given, _)| *given).fold(OfflineResourceFlags::NONE, |all, (_, flag)| all | flag)
 }
 
-async fn list(session: &Session<'_>, group: Option<String>) -> Result<(), Failure> {
+async fn list(session: &Session<'_>, group: Option<String>) -> Result<Outcome, Failure> {
     let group_id = match group {
         Some(group) => Some(session.client.group(&group).await?.id),
         None => None,
@@ -247,11 +268,10 @@ async fn list(session: &Session<'_>, group: Option<String>) -> Result<(), Failur
     let resources = session.client.resources().await?.into_iter().map(ResourceView::from);
     let views: Vec<ResourceView> =
         resources.filter(|resource| group_id.as_ref().is_none_or(|id| resource.group_id == *id)).collect();
-    session.output.print_result(&views, |page| render::resource_list(page, &views));
-    Ok(())
+    Ok(Outcome::new(views, |views, page| render::resource_list(page, views)))
 }
 
-async fn show(session: &Session<'_>, resource: &str) -> Result<(), Failure> {
+async fn show(session: &Session<'_>, resource: &str) -> Result<Outcome, Failure> {
     let resource = session.client.resource(resource).await?;
     let mut usage = None;
     if !session.global.local
@@ -272,11 +292,10 @@ async fn show(session: &Session<'_>, resource: &str) -> Result<(), Failure> {
         }
     }
     let view = ResourceDetailView { resource, last_words, usage };
-    session.output.print_result(&view, |page| render::resource_page(page, &view));
-    Ok(())
+    Ok(Outcome::new(view, |view, page| render::resource_page(page, view)))
 }
 
-async fn log(session: &Session<'_>, resource: &str, lines: u32, follow: bool) -> Result<(), Failure> {
+async fn log(session: &Session<'_>, resource: &str, lines: u32, follow: bool) -> Result<Outcome, Failure> {
     let mut log = session.client.resource_log(resource, lines, follow).await?;
     session.output.start_stream();
     while let Some(line) = log.next().await? {
@@ -287,7 +306,7 @@ async fn log(session: &Session<'_>, resource: &str, lines: u32, follow: bool) ->
         let view = LogLineView::from(line);
         session.output.stream_item(&view, |_| render::log_line(&view));
     }
-    Ok(())
+    Ok(Outcome::default())
 }
 
 /// Starts a long operation and waits for it to finish.
@@ -296,20 +315,18 @@ async fn run_operation(
     name: &str,
     operation: impl Future<Output = Result<Reply, Refusal>>,
     goal: ResourceGoal,
-) -> Result<(), Failure> {
+) -> Result<Outcome, Failure> {
     let before = session.client.resource(name).await?;
     let reply = operation.await?;
     if reply == Reply::Pending && session.global.no_wait {
-        session.report_done(reply, goal.progress_message(&before.name));
-        return Ok(());
+        return Ok(Outcome::done(reply, goal.progress_message(&before.name)));
     }
     let after = if reply == Reply::Pending {
         wait::resource(session, before, goal).await?
     } else {
         session.client.resource(&before.id).await?
     };
-    copies::print_resource_state(session, &ResourceView::from(after)).await;
-    Ok(())
+    Ok(copies::resource_state(session, ResourceView::from(after)).await)
 }
 
 /// Output of `resource depend -o json`.
@@ -320,12 +337,11 @@ pub(crate) struct DependenciesView {
     dependencies: String,
 }
 
-async fn depend(session: &Session<'_>, resource: &str, change: DependencyChange) -> Result<(), Failure> {
+async fn depend(session: &Session<'_>, resource: &str, change: DependencyChange) -> Result<Outcome, Failure> {
     let client = &session.client;
     if let Some(provider) = change.check {
         client.can_depend(resource, &provider).await?;
-        session.report_done(Reply::Done, format!("Resource {resource} could depend on {provider}"));
-        return Ok(());
+        return Ok(Outcome::done(Reply::Done, format!("Resource {resource} could depend on {provider}")));
     }
     if let Some(expression) = change.on {
         client.set_dependencies(resource, &expression).await?;
@@ -336,21 +352,22 @@ async fn depend(session: &Session<'_>, resource: &str, change: DependencyChange)
     }
     let resource = client.resource(resource).await?;
     let view = DependenciesView { resource: resource.name, dependencies: resource.dependencies };
-    session.output.print_result(&view, |_| match view.dependencies.as_str() {
+    Ok(Outcome::new(view, move |view, _| match view.dependencies.as_str() {
         "" => format!("{} has no dependencies.", view.resource),
         expression => format!("{} depends on {expression}", view.resource),
-    });
-    Ok(())
+    }))
 }
 
-async fn owners(session: &Session<'_>, resource: String, add: Vec<String>, remove: Vec<String>) -> Result<(), Failure> {
-    for node in add {
-        session.client.add_possible_owner(&resource, &node).await?;
-    }
-    for node in remove {
-        session.client.remove_possible_owner(&resource, &node).await?;
-    }
+async fn owners(
+    session: &Session<'_>,
+    resource: String,
+    add: Vec<String>,
+    remove: Vec<String>,
+) -> Result<Outcome, Failure> {
+    let add = add.into_iter().map(|node| ResourceCommand::AddPossibleOwner { resource: resource.clone(), node });
+    let remove =
+        remove.into_iter().map(|node| ResourceCommand::RemovePossibleOwner { resource: resource.clone(), node });
+    session.client.execute_all(add.chain(remove).map(Command::Resource).collect()).await?;
     let owners = session.client.resource(&resource).await?.possible_owners;
-    session.output.print_result(&owners, |_| render::lines(&owners, "No possible owners."));
-    Ok(())
+    Ok(Outcome::new(owners, |owners, _| render::lines(owners, "No possible owners.")))
 }

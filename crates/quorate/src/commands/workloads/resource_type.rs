@@ -5,6 +5,7 @@ use crate::args::Command;
 use crate::args::workloads::resource_type::ResourceTypeCommand as Arguments;
 use crate::commands::properties;
 use crate::exit_status::Failure;
+use crate::outcome::Outcome;
 use crate::output::Output;
 use crate::view::{AgentView, ResourceTypeView};
 use crate::{render, type_test};
@@ -26,15 +27,14 @@ pub(crate) fn run_locally(command: &Command, output: &Output) -> Option<Result<(
     }
 }
 
-pub(crate) async fn run(session: &Session<'_>, command: Arguments) -> Result<(), Failure> {
+pub(crate) async fn run(session: &Session<'_>, command: Arguments) -> Result<Outcome, Failure> {
     let client = &session.client;
     match command {
         Arguments::Test { .. } => unreachable!("it needs no cluster"),
         Arguments::List { .. } => {
             let types = session.client.resource_types().await?;
             let views: Vec<ResourceTypeView> = types.into_iter().map(ResourceTypeView::from).collect();
-            session.output.print_result(&views, |page| render::resource_type_list(page, &views));
-            Ok(())
+            Ok(Outcome::new(views, |views, page| render::resource_type_list(page, views)))
         }
         Arguments::Show { type_name } => show(session, &type_name).await,
         Arguments::Create { type_name, dll_name, display_name, looks_alive_ms, is_alive_ms } => {
@@ -65,8 +65,7 @@ fn absolute_library_path(given: String) -> String {
     absolute.and_then(|path| path.into_os_string().into_string().ok()).unwrap_or(given)
 }
 
-async fn show(session: &Session<'_>, type_name: &str) -> Result<(), Failure> {
+async fn show(session: &Session<'_>, type_name: &str) -> Result<Outcome, Failure> {
     let view = ResourceTypeView::from(session.client.resource_type(type_name).await?);
-    session.output.print_result(&view, |page| render::resource_type_page(page, &view));
-    Ok(())
+    Ok(Outcome::new(view, |view, page| render::resource_type_page(page, view)))
 }

@@ -1,27 +1,28 @@
 //! Implements `quorate task`, a shorter way to work with resources of the type Scheduled Task.
 
 use super::resource::control;
-use crate::args::properties::Assignment;
+use crate::args::properties::{Assignment, Set};
 use crate::args::workloads::task::TaskCommand;
-use crate::commands::Session;
+use crate::commands::{Session, new_id, properties};
 use crate::exit_status::{Exit, Failure};
+use crate::outcome::Outcome;
 use crate::view::{DecodedProperty, RunView, TaskView};
 use crate::wait::{self, ResourceGoal};
 use crate::{render, shell};
-use client::{Object, PropertyScope, Reply, ResourceView};
-use model::{ResourceState, Win32Code, group_type};
+use client::{Command, Object, PropertyScope, Reply, ResourceView};
+use model::{GroupId, NodeId, ResourceState, Win32Code, group_type};
+use proto::command::types::GroupCommand;
 use resource_schema::control_codes::RUN_TASK;
 use resource_schema::types::scheduled_task::{LAST_RESULTS, RUNNING, SCHEDULE, SUCCEEDED, TYPE};
 
-pub(crate) async fn run(session: &Session<'_>, command: TaskCommand) -> Result<(), Failure> {
+pub(crate) async fn run(session: &Session<'_>, command: TaskCommand) -> Result<Outcome, Failure> {
     match command {
         TaskCommand::List => {
             let mut views = Vec::new();
             for resource in session.client.resources().await?.into_iter().filter(|it| it.type_name == TYPE.name) {
                 views.push(view(session, resource).await?);
             }
-            session.output.print_result(&views, |page| render::task_list(page, &views));
-            Ok(())
+            Ok(Outcome::new(views, |views, page| render::task_list(page, views)))
         }
         TaskCommand::Show { task } => show(session, &task).await,
         TaskCommand::Create { name, schedule, command, group, mut properties } => {
@@ -29,8 +30,13 @@ pub(crate) async fn run(session: &Session<'_>, command: TaskCommand) -> Result<(
             let own = [(SCHEDULE, schedule), ("CommandLine", command)]
                 .into_iter()
                 .chain((!has_shell).then(|| ("Shell", "/bin/sh".into())));
-            properties.extend(own.map(|(name, text)| Assignment { name: name.into(), text: Some(text) }));
+            properties.extend(own.map(|(name, text)| Assignment::text(name, &text)));
             create(session, &name, group, properties).await
+        }
+        TaskCommand::Set { task, schedule, command, mut properties } => {
+            let own = [(SCHEDULE, schedule), ("CommandLine", command)];
+            properties.extend(own.into_iter().filter_map(|(name, text)| Some(Assignment::text(name, &text?))));
+            set(session, find(session, &task).await?, properties).await
         }
         TaskCommand::Run { task } => run_now(session, find(session, &task).await?).await,
         TaskCommand::Delete { task } => delete(session, find(session, &task).await?).await,
@@ -71,10 +77,9 @@ async fn view(session: &Session<'_>, resource: ResourceView) -> Result<TaskView,
     })
 }
 
-async fn show(session: &Session<'_>, name: &str) -> Result<(), Failure> {
+async fn show(session: &Session<'_>, name: &str) -> Result<Outcome, Failure> {
     let view = view(session, find(session, name).await?).await?;
-    session.output.print_result(&view, |page| render::task_page(page, &view));
-    Ok(())
+    Ok(Outcome::new(view, |view, page| render::task_page(page, view)))
 }
 
 async fn create(
@@ -82,21 +87,23 @@ async fn create(
     name: &str,
     group: Option<String>,
     properties: Vec<Assignment>,
-) -> Result<(), Failure> {
+) -> Result<Outcome, Failure> {
     let client = &session.client;
     if client.cluster().await?.functional_level < TYPE.level.into() {
-        return Err(super::role::level_too_low("A task", TYPE.level.into()));
+        return Err(crate::commands::level_too_low("A task", TYPE.level.into()));
     }
-    let owner = match &group {
-        Some(group) => client.group(group).await?.id,
-        None => client.create_group(name, group_type::UNKNOWN).await?.to_string(),
+    let (owner, mut steps) = match &group {
+        Some(group) => (client.group(group).await?.id, Vec::new()),
+        None => {
+            let (id, node) = (GroupId(new_id()), NodeId(client.status().await?.node_id));
+            let create = GroupCommand::Create { id, name: name.into(), group_type: group_type::UNKNOWN, owner: node };
+            (id.to_string(), vec![Command::Group(create)])
+        }
     };
-    let created = super::resource::create(session, &owner, name, TYPE.name, false, properties).await;
-    if created.is_err() && group.is_none() {
-        // If this fails too, `quorate group list` shows the empty group.
-        drop(client.delete_group(&owner, false).await);
-    }
-    let task = client.resource(&created?).await?;
+    let (id, create) = super::resource::creation_steps(session, &owner, name, TYPE.name, false, properties).await?;
+    steps.extend(create);
+    client.execute_all(steps).await.map_err(|refusal| super::resource::suggest_properties(refusal, TYPE.name))?;
+    let task = client.resource(&id).await?;
     let reply = match group {
         None => client.online_group(&owner, None).await?,
         Some(_) if client.group(&owner).await?.persistent_state != 0 => client.online_resource(&task.id).await?,
@@ -108,15 +115,30 @@ async fn create(
     show(session, &task.id).await
 }
 
-async fn run_now(session: &Session<'_>, task: ResourceView) -> Result<(), Failure> {
+/// A task reads its properties when it comes online. A run in progress is not interrupted for that.
+async fn set(session: &Session<'_>, task: ResourceView, assignments: Vec<Assignment>) -> Result<Outcome, Failure> {
+    if assignments.is_empty() {
+        return Err(Failure::usage("Nothing to set").next("quorate task set --help"));
+    }
+    let object = Object::Resource(&task.id);
+    let changes = properties::scoped_changes(session, object, &Set::of(assignments)).await?;
+    if session.client.execute_all(properties::commands(object, changes)).await? == Reply::Stored {
+        if view(session, task.clone()).await?.runs.last().is_some_and(|run| run.result == RUNNING) {
+            return Ok(Outcome::done(Reply::Stored, format!("Changed task {}, which is running", task.name)));
+        }
+        drop(super::resource::restart(session, &task.id).await.map_err(Failure::after_changes)?);
+    }
+    show(session, &task.id).await
+}
+
+async fn run_now(session: &Session<'_>, task: ResourceView) -> Result<Outcome, Failure> {
     if session.describe_if_planning(format!("Task {} runs now, on {}.", task.name, task.owner)) {
-        return Ok(());
+        return Ok(Outcome::default());
     }
     let earlier = view(session, task.clone()).await?.runs;
     control(session, &task, RUN_TASK, "").await?;
     if session.global.no_wait {
-        session.report_done(Reply::Pending, format!("Started task {}", task.name));
-        return Ok(());
+        return Ok(Outcome::done(Reply::Pending, format!("Started task {}", task.name)));
     }
     let is_result = |run: &RunView| run.result != RUNNING && earlier.iter().all(|known| known.started != run.started);
     let result = async || Ok(view(session, find(session, &task.id).await?).await?.runs.into_iter().find(is_result));
@@ -131,11 +153,10 @@ async fn run_now(session: &Session<'_>, task: ResourceView) -> Result<(), Failur
     if run.result != SUCCEEDED {
         return Err(Failure::failed(Win32Code::ERROR_PROCESS_ABORTED, sentence).next(next));
     }
-    session.output.print_result(&run, |_| sentence);
-    Ok(())
+    Ok(Outcome::new(run, move |_, _| sentence))
 }
 
-async fn delete(session: &Session<'_>, task: ResourceView) -> Result<(), Failure> {
+async fn delete(session: &Session<'_>, task: ResourceView) -> Result<Outcome, Failure> {
     let client = &session.client;
     if task.group == task.name && client.group(&task.group_id).await?.resources.len() == 1 {
         return super::group::delete(session, &task.group, true).await;

@@ -204,4 +204,6 @@ pub(crate) struct UpdateView {
     pub(crate) step: Option<&'static str>,
     /// The steps of each node, in order.
     pub(crate) steps: Vec<&'static str>,
+    /// Why the update has stopped before its end, at the first pending node.
+    pub(crate) error: Option<String>,
 }

@@ -1,7 +1,7 @@
 //! JSON output of `role create --dry-run`.
 
 use crate::input::property_value::display;
-use crate::role::RolePlan;
+use client::role::RolePlan;
 use serde::Serialize;
 use std::collections::BTreeMap;
 
@@ -45,7 +45,7 @@ impl From<&RolePlan> for RolePlanView {
             properties: resource
                 .properties
                 .iter()
-                .map(|set| (set.name.clone(), set.text.clone().unwrap_or_default()))
+                .map(|set| (set.name.clone(), set.input.to_text().unwrap_or_default()))
                 .collect(),
             dependencies: plan.expression(resource, |index| plan.resources[index].name.clone()),
         });

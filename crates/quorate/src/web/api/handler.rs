@@ -1,22 +1,23 @@
 //! Runs the command of a request. Each has a thread of its own, so a change is completed even if its client has gone.
 
-use super::command_line::{CommandLine, Request};
 use super::operation::Operation;
+use super::request::{Call, Request};
 use super::response;
-use crate::args::{Cli, Global, RequestContext, fast_parse};
+use crate::args::{Global, RequestContext};
+use crate::commands;
 use crate::exit_status::Failure;
+use crate::outcome::Outcome;
 use crate::output::Output;
-use crate::{commands, usage};
+use crate::view::{DoneView, GroupDetailView, PlanView};
 use axum::Extension;
 use axum::body::{Body, Bytes};
 use axum::extract::rejection::PathRejection;
 use axum::extract::{Path, RawQuery};
 use axum::http::header::CONTENT_TYPE;
 use axum::response::{IntoResponse, Response};
-use clap::Parser;
 use service::WebSession;
+use std::any::TypeId;
 use std::convert::Infallible;
-use std::ffi::OsString;
 use std::rc::Rc;
 use std::time::Duration;
 use tokio::sync::{mpsc, oneshot};
@@ -29,7 +30,7 @@ const QUEUED_LINES_MAX: usize = 256;
 /// Keeps many expensive requests from delaying the event loop.
 const THREAD_NICENESS: i32 = 5;
 
-struct Call {
+struct Exchange {
     operation: &'static Operation,
     session: WebSession,
     path: Vec<(String, String)>,
@@ -47,29 +48,38 @@ pub(super) async fn handle(
     let result = async {
         session.require(operation.rights)?;
         let Path(path) = path.map_err(|error| Failure::usage(error.body_text()))?;
-        let call = Call { operation, session, path, query: query.unwrap_or_default(), body };
+        let call = Exchange { operation, session, path, query: query.unwrap_or_default(), body };
         if operation.is_stream { call.stream().await } else { call.respond().await }
     };
     result.await.unwrap_or_else(|failure| response::failure(&failure))
 }
 
-impl Call {
-    fn run(self, output: &Output) -> Result<(), Failure> {
+impl Exchange {
+    fn run(self, output: &Output) -> Result<Outcome, Failure> {
         let request = Request { path: self.path, query: &self.query, body: &self.body };
-        let CommandLine { words, environment } = request.to_command_line(self.operation)?;
-        let Cli { command, global } = parse(&words)?;
+        let Call { command, global, environment } = request.read(self.operation)?;
         let request = Some(RequestContext { endpoint: crate::web::endpoint(self.session), environment });
-        commands::run(
-            command,
-            &Global { typed: words, request, input: Rc::new(self.body.to_vec().into()), ..global },
-            output,
-        )
+        let outcome =
+            commands::run(command, &Global { request, input: Rc::new(self.body.to_vec().into()), ..global }, output)?;
+        // A GroupDetailView has all members of a GroupView.
+        let documented = [
+            (self.operation.result_type)(),
+            TypeId::of::<DoneView>(),
+            TypeId::of::<PlanView>(),
+            TypeId::of::<GroupDetailView>(),
+        ];
+        debug_assert!(
+            outcome.view_type().is_none_or(|it| documented.contains(&it)),
+            "the result of {}",
+            self.operation.route
+        );
+        Ok(outcome)
     }
 
     async fn respond(self) -> Result<Response, Failure> {
         on_thread(move || {
-            let (output, printed) = Output::captured();
-            let result = self.run(&output).map(|()| printed.take());
+            let output = Output::collecting();
+            let result = self.run(&output);
             Ok(response::with_notes(result, &output.take_notes()))
         })
         .await
@@ -79,7 +89,7 @@ impl Call {
     async fn stream(self) -> Result<Response, Failure> {
         let (session, rights) = (self.session.clone(), self.operation.rights);
         let (sender, mut printed) = mpsc::channel(QUEUED_LINES_MAX);
-        let ended = on_thread(move || self.run(&Output::streamed(sender)));
+        let ended = on_thread(move || self.run(&Output::streamed(sender)).map(drop));
         let Some(first) = printed.recv().await else {
             return Err(ended.await.err().unwrap_or_else(response::interrupted));
         };
@@ -105,13 +115,6 @@ impl Call {
         });
         Ok(([(CONTENT_TYPE, STREAM_MEDIA_TYPE)], Body::from_stream(ReceiverStream::new(chunks))).into_response())
     }
-}
-
-pub(super) fn parse(words: &[String]) -> Result<Cli, Failure> {
-    let line = || ["quorate"].into_iter().chain(words.iter().map(String::as_str)).map(OsString::from);
-    fast_parse::parse(line())
-        .map_or_else(|| Cli::try_parse_from(line()), Ok)
-        .map_err(|error| usage::to_failure(&error, words))
 }
 
 /// Starts the work at once. The runtime's own pool would delay the exit of the service until a stream has ended.

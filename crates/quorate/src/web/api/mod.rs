@@ -1,12 +1,15 @@
 //! The HTTP API (docs/http-api.md). [`table`] gives a route to each command that is offered. Everything else follows
-//! from the definition of that command: the [`parameter`]s, the [`command_line`] of a request, the [`openapi`]
+//! from the definition of that command: the [`parameter`]s, how a [`request`] is read, the [`openapi`]
 //! description, and from that the forms of the console.
 
-mod command_line;
+mod equivalent;
 mod handler;
 mod openapi;
 mod operation;
 mod parameter;
+#[cfg(test)]
+mod reference;
+mod request;
 mod response;
 mod table;
 #[cfg(test)]

@@ -1,10 +1,10 @@
 //! Generates the OpenAPI description. The console builds its forms from it, with the help of the `x-` members.
 
 use super::BASE_PATH;
-use super::command_line::ITEMS_MAX;
 use super::handler::STREAM_MEDIA_TYPE;
 use super::operation::Operation;
 use super::parameter::{Kind, Location, Parameter, Target};
+use super::request::ITEMS_MAX;
 use super::table::OPERATIONS;
 use crate::exit_status::FailureView;
 use crate::view::{DoneView, PlanView};
@@ -30,7 +30,7 @@ pub(super) fn document() -> Json {
         }
     }
     let description = format!(
-        "Each operation runs a command of `quorate`, and returns what `-o json` prints. Later releases may add members. \
+        "Each operation does what a command of `quorate` does, and returns what `-o json` prints. Later releases may add members. \
          A body has at most {BODY_BYTES_MAX} bytes. On each node, an account may send {BURST} requests at once and then \
          {REQUESTS_PER_SECOND} a second, and keep {OPEN_REQUESTS_PER_ACCOUNT} open."
     );
@@ -49,7 +49,29 @@ pub(super) fn document() -> Json {
     });
     document["paths"] = paths;
     document["components"]["schemas"] = generator.take_definitions(true).into();
+    replace_true_schemas(&mut document);
     document
+}
+
+/// `true` and `{}` both allow any value, but some client generators know only the second.
+fn replace_true_schemas(value: &mut Json) {
+    let replace = |schema: &mut Json| *schema = if *schema == true { json!({}) } else { schema.take() };
+    match value {
+        Json::Array(items) => items.iter_mut().for_each(replace_true_schemas),
+        Json::Object(members) => {
+            for (name, member) in members {
+                match (name.as_str(), &mut *member) {
+                    ("schema" | "items", _) => replace(member),
+                    ("properties", Json::Object(schemas)) if !schemas.contains_key("x-positional") => {
+                        schemas.values_mut().for_each(replace)
+                    }
+                    _ => {}
+                }
+                replace_true_schemas(member);
+            }
+        }
+        _ => {}
+    }
 }
 
 fn describe(operation: &Operation, generator: &mut SchemaGenerator) -> Json {

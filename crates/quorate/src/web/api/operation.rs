@@ -3,6 +3,14 @@
 use axum::http::Method;
 use client::Rights;
 use schemars::{JsonSchema, Schema, SchemaGenerator};
+use std::any::TypeId;
+
+/// A constraint on parameters that clap knows too, but does not reveal. A test compares the two.
+pub(super) enum Rule {
+    OneOf(&'static [&'static str]),
+    /// The first needs the second.
+    Needs(&'static str, &'static str),
+}
 
 #[derive(Clone, Copy)]
 pub(super) struct Operation {
@@ -13,6 +21,8 @@ pub(super) struct Operation {
     /// Checked before the command starts, because that runs with the privileges of the service.
     pub rights: Rights,
     pub result: fn(&mut SchemaGenerator) -> Schema,
+    pub result_type: fn() -> TypeId,
+    pub rules: &'static [Rule],
     /// Replaces the first line of the command's help.
     pub summary: Option<&'static str>,
     /// Arguments of the command that the route does not offer; `None` for all of them.
@@ -25,13 +35,15 @@ pub(super) struct Operation {
     pub is_stream: bool,
 }
 
-pub(super) const fn read<T: JsonSchema>(route: &'static str, command: &'static str) -> Operation {
+pub(super) const fn read<T: JsonSchema + 'static>(route: &'static str, command: &'static str) -> Operation {
     let result = SchemaGenerator::subschema_for::<T>;
     Operation {
         route,
         command,
         rights: Rights::READ,
         result,
+        result_type: TypeId::of::<T>,
+        rules: &[],
         summary: None,
         omitted: Some(&[]),
         variables: &[],
@@ -40,11 +52,11 @@ pub(super) const fn read<T: JsonSchema>(route: &'static str, command: &'static s
     }
 }
 
-pub(super) const fn operate<T: JsonSchema>(route: &'static str, command: &'static str) -> Operation {
+pub(super) const fn operate<T: JsonSchema + 'static>(route: &'static str, command: &'static str) -> Operation {
     Operation { rights: Rights::OPERATE, ..read::<T>(route, command) }
 }
 
-pub(super) const fn full<T: JsonSchema>(route: &'static str, command: &'static str) -> Operation {
+pub(super) const fn full<T: JsonSchema + 'static>(route: &'static str, command: &'static str) -> Operation {
     Operation { rights: Rights::ALL, ..read::<T>(route, command) }
 }
 
@@ -55,6 +67,10 @@ impl Operation {
 
     pub const fn without(self, arguments: &'static [&'static str]) -> Operation {
         Operation { omitted: Some(arguments), ..self }
+    }
+
+    pub const fn rules(self, rules: &'static [Rule]) -> Operation {
+        Operation { rules, ..self }
     }
 
     pub const fn without_arguments(self) -> Operation {
@@ -92,6 +108,11 @@ impl Operation {
     /// Returns the words of the command without its fixed arguments.
     pub fn subcommands(&self) -> impl Iterator<Item = &'static str> + use<> {
         self.command.split(' ').take_while(|word| !word.starts_with('-'))
+    }
+
+    /// Returns the options that the route always sets, without their hyphens.
+    pub fn fixed_flags(&self) -> impl Iterator<Item = &'static str> + use<> {
+        self.command.split(' ').filter_map(|word| word.strip_prefix("--"))
     }
 
     /// Returns the operationId, such as `group-move` or `events-follow`.

@@ -5,14 +5,15 @@ use super::table::OPERATIONS;
 use crate::args::Cli;
 use crate::args::properties::Assignment;
 use clap::{Arg, ArgAction, Command, CommandFactory};
+use serde_json::{Map, Value as Json, json};
 use std::any::TypeId;
 use std::collections::BTreeMap;
 use std::ops::RangeInclusive;
 use std::path::PathBuf;
 use std::sync::LazyLock;
 
-/// `plan` replaces the first, and a property that is null the second. The third has no effect on JSON.
-const NEVER_OFFERED: [&str; 3] = ["dry_run", "reset", "utc"];
+/// A property that is null replaces the first. The second has no effect on JSON.
+const NEVER_OFFERED: [&str; 2] = ["reset", "utc"];
 const GLOBAL_OPTIONS_OF_CHANGES: &[&str] = &["plan", "if_unchanged", "reason", "no_wait", "timeout"];
 const TIMEOUT_S: RangeInclusive<u64> = 1..=3_600;
 
@@ -21,10 +22,18 @@ pub(super) struct Signature {
     pub summary: String,
     pub description: String,
     pub parameters: Vec<Parameter>,
+    /// Every field of the command's arguments, as it is without a parameter.
+    pub defaults: Map<String, Json>,
 }
 
 pub(super) struct Parameter {
     pub name: String,
+    /// The field of the command's arguments.
+    pub field: String,
+    /// The parameters that cannot be used with this one.
+    pub conflicts: Vec<String>,
+    /// Separates several values in one item of a list.
+    pub delimiter: Option<char>,
     pub location: Location,
     pub target: Target,
     pub kind: Kind,
@@ -77,8 +86,21 @@ impl Operation {
         !is_omitted && !self.fixes(arg) && !arg.is_hide_set() && !has_type::<PathBuf>(arg)
     }
 
+    fn default_of(&self, arg: &Arg) -> Json {
+        let text = arg.get_default_values().first().map(|value| value.to_string_lossy());
+        match (Kind::of(arg), text) {
+            (Kind::Flag, _) => self.fixes(arg).into(),
+            (Kind::Properties, _) => Json::Null,
+            _ if matches!(arg.get_action(), ArgAction::Append) => json!([]),
+            // The body takes the place of standard input.
+            _ if arg.is_positional() && has_type::<PathBuf>(arg) && self.input.is_some() => "-".into(),
+            (Kind::Integer(_), Some(text)) => text.parse::<u64>().ok().into(),
+            (_, text) => text.into(),
+        }
+    }
+
     fn fixes(&self, arg: &Arg) -> bool {
-        arg.get_long().is_some_and(|long| self.command.split(' ').any(|word| word.strip_prefix("--") == Some(long)))
+        arg.get_long().is_some_and(|long| self.fixed_flags().any(|flag| flag == long))
     }
 }
 
@@ -91,7 +113,7 @@ impl Signature {
         let location = if operation.has_json_body() { Location::Body } else { Location::Query };
         let mut parameters = Vec::new();
         for arg in command.get_arguments().filter(|arg| operation.offers(arg)) {
-            parameters.push(match arg.is_positional().then(|| in_path.next()).flatten() {
+            let parameter = match arg.is_positional().then(|| in_path.next()).flatten() {
                 Some(name) => Parameter {
                     name: name.into(),
                     is_list: false,
@@ -99,7 +121,8 @@ impl Signature {
                     ..Parameter::of(arg, Location::Path)
                 },
                 None => Parameter::of(arg, location),
-            });
+            };
+            parameters.push(Parameter { conflicts: conflicts_of(command, arg), ..parameter });
         }
         parameters.extend(operation.variables.iter().map(|variable| {
             let arg = Arg::new(variable.to_lowercase())
@@ -109,12 +132,16 @@ impl Signature {
         let globals = if operation.is_change() { GLOBAL_OPTIONS_OF_CHANGES } else { &["local"] };
         let globals =
             program.get_arguments().filter(|arg| globals.contains(&arg.get_id().as_str()) && !operation.fixes(arg));
-        parameters.extend(globals.map(Parameter::of_global));
+        parameters.extend(
+            globals.map(|arg| Parameter { conflicts: conflicts_of(program, arg), ..Parameter::of_global(arg) }),
+        );
         let [about, long_about] = [command.get_about(), command.get_long_about()]
             .map(|text| text.map(ToString::to_string).unwrap_or_default());
         let description =
             long_about.strip_prefix(&about).filter(|_| operation.summary.is_none()).unwrap_or_default().trim().into();
-        Signature { summary: operation.summary.map_or(about, Into::into), description, parameters }
+        let defaults =
+            command.get_arguments().map(|arg| (arg.get_id().to_string(), operation.default_of(arg))).collect();
+        Signature { summary: operation.summary.map_or(about, Into::into), description, parameters, defaults }
     }
 }
 
@@ -123,6 +150,9 @@ impl Parameter {
         let (kind, needs_equals) = (Kind::of(arg), arg.is_require_equals_set());
         Parameter {
             name: name_of(arg),
+            field: arg.get_id().to_string(),
+            conflicts: Vec::new(),
+            delimiter: arg.get_value_delimiter(),
             location,
             target: arg
                 .get_long()
@@ -162,6 +192,16 @@ impl Kind {
             _ => Kind::Text,
         }
     }
+}
+
+fn conflicts_of(command: &Command, arg: &Arg) -> Vec<String> {
+    let groups = command.get_groups().filter(|group| !(*group).clone().is_multiple());
+    let groups = Vec::from_iter(groups.filter(|group| group.get_args().any(|id| id == arg.get_id())));
+    let is_alternative = |other: &&Arg| {
+        other.get_id() != arg.get_id() && groups.iter().any(|group| group.get_args().any(|id| id == other.get_id()))
+    };
+    let alternatives = command.get_arguments().filter(is_alternative);
+    command.get_arg_conflicts_with(arg).into_iter().chain(alternatives).map(name_of).collect()
 }
 
 fn has_type<T: 'static>(arg: &Arg) -> bool {

@@ -1,11 +1,11 @@
 //! Turns the result of a command into an HTTP response.
 
 use crate::exit_status::{Exit, Failure};
+use crate::outcome::Outcome;
 use axum::http::header::CONTENT_TYPE;
 use axum::http::{HeaderValue, StatusCode};
 use axum::response::{IntoResponse, Response};
 use model::Win32Code;
-use serde::Deserialize;
 
 /// Clients limit the size of all headers.
 const NOTE_HEADERS_MAX: usize = 16;
@@ -18,31 +18,24 @@ pub(super) fn failure(failure: &Failure) -> Response {
     with_notes(Err(failure.clone()), &[])
 }
 
-/// Adds what the command has written to standard error: to an object as its last member, to an array as headers.
-pub(super) fn with_notes(result: Result<String, Failure>, notes: &[String]) -> Response {
-    let (status, text) = match result {
-        Ok(text) => (if is_pending(&text) { StatusCode::ACCEPTED } else { StatusCode::OK }, text),
-        Err(failure) => {
-            (status_of(&failure), serde_json::to_string_pretty(&failure.view()).expect("views are plain objects"))
-        }
+/// Adds the command's notes and warnings: to an object as its last member, to an array as headers.
+pub(super) fn with_notes(result: Result<Outcome, Failure>, notes: &[String]) -> Response {
+    let (status, outcome) = match result {
+        Ok(outcome) => (if outcome.is_pending { StatusCode::ACCEPTED } else { StatusCode::OK }, outcome),
+        Err(failure) => (status_of(&failure), Outcome::new(serde_json::json!(failure.view()), |_, _| String::new())),
     };
-    if let Some(members) = text.strip_suffix("\n}").filter(|_| !notes.is_empty()) {
-        return json(status, &format!("{members},\n  \"notes\": {}\n}}", serde_json::json!(notes)));
+    if let Some(text) =
+        Some(notes).filter(|notes| !notes.is_empty()).and_then(|notes| outcome.to_json_with_notes(notes))
+    {
+        return json(status, &text);
     }
+    let text = outcome.to_json().unwrap_or_default();
     let mut response = json(status, &text);
     for note in notes.iter().take(NOTE_HEADERS_MAX) {
         let ascii = note.replace(|character| !matches!(character, ' '..='~'), "?");
         response.headers_mut().append("quorate-note", HeaderValue::try_from(ascii).expect("it is printable"));
     }
     response
-}
-
-fn is_pending(result: &str) -> bool {
-    #[derive(Deserialize)]
-    struct Coded {
-        code: u32,
-    }
-    serde_json::from_str(result).is_ok_and(|Coded { code }| code == Win32Code::ERROR_IO_PENDING.number())
 }
 
 fn status_of(failure: &Failure) -> StatusCode {

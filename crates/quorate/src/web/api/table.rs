@@ -1,6 +1,7 @@
 //! The operations of the HTTP API, which are all that the console can do: the required rights, the result, the route and
 //! the command. Commands that act on a node's machine or files, or that end the cluster, are left out on purpose.
 
+use super::operation::Rule::{self, Needs, OneOf};
 use super::operation::{Operation, full, operate, read};
 use crate::commands::workloads::group_set::GroupDependenciesView;
 use crate::commands::workloads::resource::DependenciesView;
@@ -16,6 +17,7 @@ use crate::view::{
 };
 use serde_json::Value as Json;
 
+const TYPE_NEEDS_PRIVATE: &[Rule] = &[Needs("type", "private")];
 const CLOUD_CREDENTIALS: &[&str] =
     &["AWS_ACCESS_KEY_ID", "AWS_SECRET_ACCESS_KEY", "AWS_REGION", "AZURE_STORAGE_KEY", "AZURE_STORAGE_SAS_TOKEN"];
 
@@ -24,18 +26,22 @@ pub(super) static OPERATIONS: &[Operation] = &[
     read::<OverviewView>("GET /status", "status").without(&["check"]),
     read::<ClusterView>("GET /cluster", "cluster show"),
     read::<Vec<PropertyView>>("GET /cluster/properties", "cluster properties"),
-    full::<DoneView>("PATCH /cluster/properties", "cluster set"),
+    full::<DoneView>("PATCH /cluster/properties", "cluster set").rules(TYPE_NEEDS_PRIVATE),
     full::<DoneView>("PUT /cluster/maintenance", "cluster maintenance"),
     full::<DoneView>("PUT /cluster/watchdog", "cluster watchdog"),
     read::<UpdateView>("GET /cluster/update", "cluster update --status --no-wait")
         .without_arguments()
         .summary("Show the current or the last rolling update"),
-    full::<UpdateView>("POST /cluster/update", "cluster update --no-wait").without(&["status", "cancel"]),
+    full::<UpdateView>("POST /cluster/update", "cluster update --no-wait")
+        .without(&["status", "cancel"])
+        .rules(&[OneOf(&["command"])]),
     full::<DoneView>("DELETE /cluster/update", "cluster update --cancel")
         .without_arguments()
         .summary("Stop the update before its next step, or acknowledge one that has failed"),
     read::<QuorumView>("GET /quorum", "quorum show"),
-    full::<DoneView>("PUT /quorum/witness", "quorum set").variables(CLOUD_CREDENTIALS),
+    full::<DoneView>("PUT /quorum/witness", "quorum set")
+        .variables(CLOUD_CREDENTIALS)
+        .rules(&[OneOf(&["file_share", "cloud", "disk", "none"]), Needs("endpoint", "cloud")]),
     read::<Vec<AccessEntryView>>("GET /access", "access list"),
     full::<DoneView>("POST /access/{account}/grant", "access grant"),
     full::<DoneView>("POST /access/{account}/block", "access block"),
@@ -75,7 +81,7 @@ pub(super) static OPERATIONS: &[Operation] = &[
     read::<NodeView>("GET /nodes/{node}", "node show"),
     full::<DoneView>("DELETE /nodes/{node}", "node evict"),
     read::<Vec<PropertyView>>("GET /nodes/{node}/properties", "node properties"),
-    full::<DoneView>("PATCH /nodes/{node}/properties", "node set"),
+    full::<DoneView>("PATCH /nodes/{node}/properties", "node set").rules(TYPE_NEEDS_PRIVATE),
     read::<PlanView>("GET /nodes/{node}/loss", "plan node-loss")
         .summary("Show which groups would move or stop if a node failed"),
     operate::<DoneView>("POST /nodes/{node}/pause", "node pause")
@@ -94,7 +100,7 @@ pub(super) static OPERATIONS: &[Operation] = &[
     read::<Vec<NetworkView>>("GET /networks", "network list"),
     read::<NetworkView>("GET /networks/{network}", "network show"),
     read::<Vec<PropertyView>>("GET /networks/{network}/properties", "network properties"),
-    full::<DoneView>("PATCH /networks/{network}/properties", "network set"),
+    full::<DoneView>("PATCH /networks/{network}/properties", "network set").rules(TYPE_NEEDS_PRIVATE),
     read::<Vec<NetworkInterfaceView>>("GET /network-interfaces", "network interface list"),
     // Roles and groups
     full::<GroupView>("POST /roles/address", "role create address"),
@@ -104,15 +110,19 @@ pub(super) static OPERATIONS: &[Operation] = &[
     full::<GroupView>("POST /roles/container", "role create container"),
     full::<GroupView>("POST /roles/database", "role create database"),
     full::<GroupView>("POST /roles/file-server", "role create file-server"),
-    full::<GroupView>("POST /roles/virtual-machine", "role create virtual-machine"),
+    full::<GroupView>("POST /roles/virtual-machine", "role create virtual-machine")
+        .rules(&[OneOf(&["name", "domain"]), Needs("mount", "disk")]),
+    read::<Vec<GroupView>>("GET /roles", "role list"),
+    full::<DoneView>("DELETE /groups/{group}/role", "role delete"),
     read::<Vec<GroupView>>("GET /groups", "group list"),
     full::<GroupDetailView>("POST /groups", "group create"),
     read::<GroupDetailView>("GET /groups/{group}", "group show"),
     full::<DoneView>("DELETE /groups/{group}", "group delete"),
     read::<Vec<PropertyView>>("GET /groups/{group}/properties", "group properties"),
-    full::<DoneView>("PATCH /groups/{group}/properties", "group set"),
+    full::<DoneView>("PATCH /groups/{group}/properties", "group set").rules(TYPE_NEEDS_PRIVATE),
     operate::<GroupView>("POST /groups/{group}/online", "group online"),
     operate::<GroupView>("POST /groups/{group}/offline", "group offline"),
+    operate::<GroupView>("POST /groups/{group}/restart", "group restart"),
     operate::<GroupView>("POST /groups/{group}/move", "group move"),
     operate::<GroupView>("POST /groups/{group}/cancel", "group cancel"),
     full::<DoneView>("POST /groups/{group}/rename", "group rename"),
@@ -129,7 +139,7 @@ pub(super) static OPERATIONS: &[Operation] = &[
     read::<AffinityRuleView>("GET /affinity-rules/{rule}", "affinity show"),
     full::<DoneView>("DELETE /affinity-rules/{rule}", "affinity delete"),
     read::<Vec<PropertyView>>("GET /affinity-rules/{rule}/properties", "affinity properties"),
-    full::<DoneView>("PATCH /affinity-rules/{rule}/properties", "affinity set"),
+    full::<DoneView>("PATCH /affinity-rules/{rule}/properties", "affinity set").rules(TYPE_NEEDS_PRIVATE),
     full::<AffinityRuleView>("POST /affinity-rules/{rule}/groups", "affinity add"),
     full::<AffinityRuleView>("DELETE /affinity-rules/{rule}/groups/{group}", "affinity remove"),
     // Resources
@@ -138,7 +148,7 @@ pub(super) static OPERATIONS: &[Operation] = &[
     read::<ResourceDetailView>("GET /resources/{resource}", "resource show"),
     full::<DoneView>("DELETE /resources/{resource}", "resource delete"),
     read::<Vec<PropertyView>>("GET /resources/{resource}/properties", "resource properties"),
-    full::<DoneView>("PATCH /resources/{resource}/properties", "resource set"),
+    full::<DoneView>("PATCH /resources/{resource}/properties", "resource set").rules(TYPE_NEEDS_PRIVATE),
     full::<LogLineView>("GET /resources/{resource}/log", "resource log").stream(),
     operate::<ResourceView>("POST /resources/{resource}/online", "resource online"),
     operate::<ResourceView>("POST /resources/{resource}/offline", "resource offline"),
@@ -159,11 +169,12 @@ pub(super) static OPERATIONS: &[Operation] = &[
     read::<Vec<TaskView>>("GET /tasks", "task list"),
     full::<TaskView>("POST /tasks", "task create"),
     read::<TaskView>("GET /tasks/{task}", "task show"),
+    full::<TaskView>("PATCH /tasks/{task}", "task set"),
     full::<DoneView>("DELETE /tasks/{task}", "task delete"),
     full::<RunView>("POST /tasks/{task}/run", "task run"),
     // Storage
     read::<Vec<DiskView>>("GET /disks", "disk list"),
-    full::<ResourceView>("POST /disks", "disk add").without(&["all_available"]),
+    full::<ResourceView>("POST /disks", "disk add").without(&["all_available"]).rules(&[OneOf(&["disk"])]),
     full::<DoneView>("POST /disks/{disk}/grow", "disk grow"),
     read::<Vec<VolumeView>>("GET /volumes", "volume list"),
     full::<VolumeView>("POST /volumes", "volume add"),

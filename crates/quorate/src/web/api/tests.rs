@@ -1,11 +1,13 @@
-//! Tests of the table, and of the translation of requests.
+//! Tests of the table, and of how requests are read.
 
-use super::command_line::Request;
-use super::handler::parse;
 use super::operation::Operation;
 use super::parameter::{Kind, Location, Parameter};
+use super::request::Request;
 use super::table::OPERATIONS;
+use crate::args::workloads::role::{RoleCommand, RoleKind};
+use crate::args::{Cli, Command};
 use crate::commands::plan::can_be_planned;
+use clap::{CommandFactory, FromArgMatches};
 use client::Rights;
 use serde_json::{Map, Value as Json, json};
 use std::collections::BTreeSet;
@@ -13,8 +15,8 @@ use std::collections::BTreeSet;
 fn translate(id: &str, object: &str, query: &str, body: Json) -> String {
     let operation = OPERATIONS.iter().find(|operation| operation.id() == id).unwrap();
     let body = if body.is_null() { String::new() } else { body.to_string() };
-    match (Request { path: path(operation, object), query, body: body.as_bytes() }).to_command_line(operation) {
-        Ok(line) => line.words.join(" "),
+    match (Request { path: path(operation, object), query, body: body.as_bytes() }).read(operation) {
+        Ok(call) => call.global.typed.join(" "),
         Err(failure) => failure.refusal.message,
     }
 }
@@ -54,7 +56,7 @@ fn routes_and_parameters_are_stable() {
 }
 
 #[test]
-fn requests_become_command_lines() {
+fn plans_show_the_equivalent_command_line() {
     let cases = [
         (
             translate("group-move", "Web", "plan=true", json!({ "node": "n2", "queue": false })),
@@ -84,9 +86,12 @@ fn doubtful_requests_are_refused() {
         (translate("export", "", "file=/etc/passwd", Json::Null), "no parameter"),
         (translate("secret-set", "a", "file=/etc/shadow", Json::Null), "no parameter"),
         (translate("cluster-update", "", "", json!({ "command": "true", "nodes": [] })), "left out"),
-        (translate("group-set", "Web", "", json!({ "properties": { "A": null, "B": "" } })), "both set"),
+        (translate("group-owners", "Web", "", json!({ "nodes": ["n1"], "clear": true })), "cannot be used together"),
         (translate("group-move", "W\0b", "", Json::Null), "NUL"),
-        (translate("role-create-virtual-machine", "", "", json!({ "properties": { "A": 1 } })), "name is required"),
+        (
+            translate("role-create-virtual-machine", "", "", json!({ "properties": { "A": 1 } })),
+            "name or domain is required",
+        ),
     ];
     cases.iter().for_each(|(message, expected)| assert!(message.contains(expected), "{message}"));
 }
@@ -102,21 +107,55 @@ fn random_value(parameter: &Parameter, text: &str) -> Json {
     if parameter.is_list { json!([item, item]) } else { item }
 }
 
-#[test]
-fn no_value_becomes_an_option_and_every_change_has_a_plan() {
-    const TEXTS: [&str; 10] = ["--local", "--cluster=x", "--", "-", "", "help", "1", "1", "/a", "10.0.0.1"];
-    let (mut random, mut parsed) = (fastrand::Rng::with_seed(1), 0);
-    for operation in OPERATIONS.iter().filter(|operation| operation.is_change()).flat_map(|it| [it; 5]) {
-        let given =
-            Vec::from_iter(located(operation, Location::Body).filter(|it| it.is_required || random.u8(..4) == 0));
-        let mut text = || random.choice(TEXTS).unwrap();
-        let body =
-            json!(Map::from_iter(given.iter().map(|it| (it.name.clone(), random_value(it, text()))))).to_string();
-        let request = Request { path: path(operation, text()), query: "plan=true", body: body.as_bytes() };
-        let Ok(cli) = request.to_command_line(operation).and_then(|line| parse(&line.words)) else { continue };
-        assert!(cli.global.plan && !cli.global.local && cli.global.cluster.as_deref() != Some("x"), "{cli:?}");
-        assert!(can_be_planned(&cli.command), "{}", operation.route);
-        parsed += 1;
+/// The typed functions make the checks of roles, for every caller.
+fn is_valid(command: &Command) -> bool {
+    match command {
+        Command::Role(RoleCommand::Create(RoleKind::VirtualMachine(machine))) if machine.domain.is_some() => true,
+        Command::Role(RoleCommand::Create(kind)) => {
+            crate::input::role::spec(kind).is_ok_and(|spec| role_planner::plan(&spec).is_ok())
+        }
+        _ => true,
     }
-    assert!(parsed > 200, "{parsed}");
+}
+
+#[test]
+fn requests_and_command_lines_give_the_same_arguments() {
+    const TEXTS: [&str; 10] = ["--local", "a,b", "-", " ", "help", "1", "1", "/a", "10.0.0.1", "2026-01-01"];
+    let (mut random, mut program, mut differences) = (fastrand::Rng::with_seed(1), Cli::command(), BTreeSet::new());
+    for operation in OPERATIONS {
+        let mut is_ever_accepted = false;
+        for round in 0..60 {
+            let own =
+                operation.signature().parameters.iter().filter(|it| !it.is_global && it.location != Location::Path);
+            let given = Vec::from_iter(own.filter(|it| it.is_required || random.u8(..2 + round % 6) == 0));
+            let mut text = || random.choice(TEXTS).unwrap();
+            let values = Map::from_iter(given.iter().map(|it| (it.name.clone(), random_value(it, text()))));
+            let path = path(operation, text());
+            let mut query = form_urlencoded::Serializer::new(String::new());
+            for (name, value) in values.iter().filter(|_| !operation.has_json_body()) {
+                for item in value.as_array().map_or(std::slice::from_ref(value), Vec::as_slice) {
+                    query.append_pair(name, &item.as_str().map_or_else(|| item.to_string(), str::to_owned));
+                }
+            }
+            let body = if operation.has_json_body() { json!(values).to_string() } else { String::new() };
+            let all = values.into_iter().chain(path.iter().map(|(name, text)| (name.clone(), json!(text)))).collect();
+            let words = super::equivalent::words(operation, &all);
+            let matches = program.try_get_matches_from_mut(["quorate".to_owned()].iter().chain(&words));
+            let parsed = matches.ok().map(|matches| Cli::from_arg_matches(&matches).unwrap().command).filter(is_valid);
+            let read = Request { path, query: &query.finish(), body: body.as_bytes() }.read(operation);
+            let read = read.ok().map(|call| call.command).filter(is_valid);
+            assert!(!operation.is_change() || read.as_ref().is_none_or(can_be_planned), "{}", operation.route);
+            is_ever_accepted |= read.is_some();
+            // Only a request can leave out an earlier positional argument.
+            let describe =
+                |command| format!("{command:?}").replace("resets_without_value: true", "resets_without_value: false");
+            let skips_name = operation.id() == "role-create-virtual-machine" && !all.contains_key("name");
+            if describe(&read) != describe(&parsed) && !skips_name {
+                differences.insert(format!("{words:?}: {read:?}, not {parsed:?}"));
+                break;
+            }
+        }
+        differences.extend((!is_ever_accepted).then(|| format!("{} accepts nothing", operation.route)));
+    }
+    assert!(differences.is_empty(), "{differences:#?}");
 }

@@ -6,6 +6,7 @@ pub(crate) mod apply;
 pub(crate) mod dev;
 mod group_online;
 mod mistakes;
+mod one_change;
 mod outcomes;
 pub(crate) mod plan_and_explain;
 mod scripting;

@@ -2,6 +2,7 @@
 //! service manager.
 
 pub(crate) mod cluster_size;
+mod every_kind;
 pub(crate) mod joining;
 pub(crate) mod limits;
 mod rebuild;

@@ -210,3 +210,35 @@ fn limits_apply_to_each_account() {
         https.curl(1, &token, "DELETE /groups/[1-1500]").args(["--parallel", "--parallel-max", "8"]).output().unwrap();
     assert!(stdout(&flood).contains("requests a second"));
 }
+
+#[test]
+fn lists_are_stored_as_they_are_sent() {
+    let Some(https) = Https::start(1) else { return };
+    https.expect(200, CREATE_SHOP);
+    let list = json!(["CERT=first\nlast\n", "PS1=a> ", "HOSTS=a,b"]);
+    let property = |scope: &str, name: &str| {
+        let all = https.expect(200, &format!("GET /resources/Shop/properties{scope}"));
+        all.as_array().unwrap().iter().find(|it| it["name"] == name).unwrap()["value"].clone()
+    };
+    let set = |properties: Json| {
+        https.expect(200, &format!("PATCH /resources/Shop/properties {}", json!({ "properties": properties })))
+    };
+    set(json!({ "Environment": list, "Description": "old" }));
+    assert_eq!(property("?private=true", "Environment"), list);
+    set(json!({ "Environment": [], "Description": null }));
+    assert_eq!([property("?private=true", "Environment"), property("", "Description")], [json!([]), json!("")]);
+}
+
+#[test]
+fn token_expires() {
+    let Some(https) = Https::start(1) else { return };
+    let status_with = |name: &str, lifetime: &str| {
+        let token = https.services.json(1, &["access", "token", name, "read", "--expires", lifetime]);
+        response(&mut https.curl(1, token["bearer"].as_str().unwrap(), "GET /groups")).0
+    };
+    assert_eq!([status_with("lasting", "1d"), status_with("brief", "1ms")], [200, 401]);
+    assert_eq!(
+        https.expect(200, "GET /access").as_array().unwrap().iter().filter(|it| it["expires"].is_string()).count(),
+        2
+    );
+}

@@ -17,7 +17,7 @@ impl State {
     /// every group but the copies of other nodes.
     pub fn from_backup(mut hive: Hive, node: NodeId, address: &str, wall: WallTime) -> Result<State, Corruption> {
         // These describe work of the lost cluster, and may be missing.
-        for key in [api::alert::DELIVERIES, api::rolling_update::KEY] {
+        for key in api::classification::STATUS_KEYS {
             drop(hive.delete_key(key, true, wall));
         }
         // The only node has to vote and to run groups.

@@ -4,7 +4,6 @@ use super::{TIMEOUT, property};
 use crate::args::workloads::role::Role;
 use crate::commands::Session;
 use crate::exit_status::Failure;
-use crate::role::domain::{DRBD_PREFIX, DomainDisk};
 use crate::shell;
 use client::{ResourceView, find_disk};
 use libvirt::storage::{Located, Place, locate};
@@ -12,6 +11,7 @@ use libvirt::{ChildProcesses, Definition, Error, Purpose, StorageUse, devices};
 use model::{Win32Code, shell_word};
 use resource_schema::types::libvirt_domain::TPM_STATE;
 use resource_schema::{DRBD, DRBD_RESOURCE, MOUNT_POINTS};
+use role_planner::domain::{DRBD_PREFIX, DomainDisk};
 use std::path::Path;
 
 /// Turns a problem of the domain into the refusal of the command.

@@ -8,6 +8,7 @@ use crate::args::workloads::domain::DomainCommand;
 use crate::commands::Session;
 use crate::exit_status::Failure;
 use crate::input::text_file;
+use crate::outcome::Outcome;
 use crate::shell;
 use crate::view::{DecodedProperty, DomainView};
 use client::{Object, PropertyScope, Reply, ResourceView};
@@ -22,13 +23,12 @@ pub(super) use takeover::take_over;
 const TIMEOUT: Duration = Duration::from_secs(60);
 const VIRSH: Virsh<ChildProcesses> = Virsh { programs: ChildProcesses, timeout: TIMEOUT };
 
-pub(crate) async fn run(session: &Session<'_>, command: DomainCommand) -> Result<(), Failure> {
+pub(crate) async fn run(session: &Session<'_>, command: DomainCommand) -> Result<Outcome, Failure> {
     match command {
         DomainCommand::Show { resource } => {
             let resource = find(session, &resource).await?;
             let view = DomainView { xml: property(session, &resource.id, DOMAIN_XML).await?, resource: resource.name };
-            session.output.print_result(&view, |_| view.xml.clone());
-            Ok(())
+            Ok(Outcome::new(view, |view, _| view.xml.clone()))
         }
         DomainCommand::Set { resource, file } => set(session, &find(session, &resource).await?, &file).await,
         DomainCommand::Release { resource } => release(session, &find(session, &resource).await?).await,
@@ -55,7 +55,7 @@ async fn list(session: &Session<'_>, resource: &str, name: &str) -> Result<Vec<S
     Ok(found.and_then(|found| found.value).map(|value| value.texts().to_vec()).unwrap_or_default())
 }
 
-async fn set(session: &Session<'_>, resource: &ResourceView, file: &Path) -> Result<(), Failure> {
+async fn set(session: &Session<'_>, resource: &ResourceView, file: &Path) -> Result<Outcome, Failure> {
     let show = shell::quorate(&["domain", "show", &resource.name]);
     let refused = |error| refusal(&format!("The XML of {} is not changed", resource.name), &error).next(&show);
     let new = Definition::parse(&text_file::read(file)?).map_err(refused)?;
@@ -75,7 +75,7 @@ async fn set(session: &Session<'_>, resource: &ResourceView, file: &Path) -> Res
     session.apply_change(change, format!("Changed the XML of {}", resource.name)).await
 }
 
-async fn release(session: &Session<'_>, resource: &ResourceView) -> Result<(), Failure> {
+async fn release(session: &Session<'_>, resource: &ResourceView) -> Result<Outcome, Failure> {
     let client = &session.client;
     let group = client.group(&resource.group_id).await?;
     if resource.state() != ResourceState::Offline {
@@ -103,8 +103,7 @@ async fn release(session: &Session<'_>, resource: &ResourceView) -> Result<(), F
         1 => client.delete_group(&group.id, false).await.map(|_| String::new())?,
         _ => format!("; group {} keeps its other resources", group.name),
     };
-    session.report_done(Reply::Done, format!("Defined domain {} in the libvirt of this node{rest}", definition.name()));
-    Ok(())
+    Ok(Outcome::done(Reply::Done, format!("Defined domain {} in the libvirt of this node{rest}", definition.name())))
 }
 
 /// Refuses a domain that a resource runs already.

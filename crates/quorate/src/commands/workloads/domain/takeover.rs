@@ -1,21 +1,21 @@
-//! Takes a domain over from the libvirt of this machine. Each step is recorded, and undone if a later one fails.
+//! Takes a domain over from the libvirt of this machine. The role is created first, and removed again if libvirt does not
+//! give the domain up, or if it does not start.
 
-use super::super::{group, resource, role as roles};
+use super::super::{group, role as roles};
 use super::{VIRSH, disks, list, refusal, scratch_file, warn_of_password};
 use crate::args::workloads::role::Role;
 use crate::commands::Session;
 use crate::exit_status::{Exit, Failure};
-use crate::role::RolePlan;
-use crate::role::domain::{self, DomainDisk};
-use crate::view::RolePlanView;
+use crate::outcome::Outcome;
 use crate::wait::{self, GroupGoal, ResourceGoal};
-use crate::{render, shell};
+use crate::{input, shell};
 use client::{Object, PropertyScope, Reply, ResourceView};
 use libvirt::{Definition, Error, tpm};
 use model::flags::OfflineResourceFlags;
-use model::{NodeId, ResourceState, Value, Win32Code, shell_word};
+use model::{ResourceState, Value, Win32Code, shell_word};
 use resource_schema::MOUNT_POINTS;
 use resource_schema::types::libvirt_domain::DEFINITIONS_CHECK;
+use role_planner::{ExistingResource, RolePlan, domain};
 
 const LIST: &str = "virsh --connect qemu:///system list --all";
 
@@ -26,9 +26,6 @@ struct Takeover<'a> {
     original: Definition,
     had_autostart: bool,
     plan: RolePlan,
-    disks: Vec<DomainDisk>,
-    /// The group exists already, because it has a disk of the domain.
-    joins_group: bool,
     done: Vec<Step>,
 }
 
@@ -39,14 +36,16 @@ enum Step {
     ChangedDisk(Box<ResourceView>, Vec<String>),
 }
 
-pub(crate) async fn take_over(session: &Session<'_>, name: &str, role: &Role) -> Result<(), Failure> {
+pub(crate) async fn take_over(session: &Session<'_>, name: &str, role: &Role) -> Result<Outcome, Failure> {
     let mut takeover = prepare(session, name, role).await?;
-    if role.dry_run {
-        let view = RolePlanView::from(&takeover.plan);
-        session.output.print_result(&view, |page| render::role_plan_page(page, &view));
-        return Ok(());
+    if session.global.dry_run {
+        return roles::dry_run(session, &takeover.plan).await;
     }
-    let Err(cause) = takeover.execute().await else { return Ok(()) };
+    let group = takeover.create().await?;
+    let cause = match takeover.start(&group).await {
+        Ok(outcome) => return Ok(outcome),
+        Err(cause) => cause,
+    };
     // A domain that is only slow to start may be running by now.
     if !session.global.plan && cause.exit != Exit::Unknown && cause.refusal.code != Win32Code::ERROR_TIMEOUT {
         return Err(takeover.roll_back(cause).await);
@@ -60,26 +59,27 @@ async fn prepare<'a>(session: &'a Session<'a>, name: &str, role: &Role) -> Resul
     let had_autostart = check_state(name, &consequence).await?;
     let refuse = |error| refusal(&consequence, &error).next(format!("virsh edit {}", shell_word(name)));
     let original = VIRSH.stored_definition(name).await.map_err(refuse)?;
-    let role = domain::named(role, original.name());
+    let role = input::role::named_after_domain(role, original.name());
     let pinned = VIRSH.pin(&original).await.map_err(refuse)?;
     let disks = disks::find(session, &pinned, &role, &refuse).await?;
-    let plan = domain::plan(&role, &disks, pinned.xml(), tpm::linked_directory(&pinned).as_deref());
-    let mut joins_group = false;
-    for resource in disks.iter().filter_map(|disk| disk.resource.as_ref()) {
-        joins_group |= disks::spare_resource(session, resource, &role, name).await?.is_none();
+    let mut plan =
+        domain::plan(&role.name, &role.properties, &disks, pinned.xml(), tpm::linked_directory(&pinned).as_deref());
+    plan.owner.clone_from(&role.owner);
+    for (disk, planned) in disks.iter().zip(&mut plan.resources) {
+        let Some(resource) = &disk.resource else { continue };
+        let is_spare = disks::spare_resource(session, resource, &role, name).await?.is_some();
+        let ResourceView { id, name, group_id, .. } = session.client.resource(resource).await?;
+        // The domain joins a group that has one of its disks.
+        plan.existing_group = plan.existing_group.or((!is_spare).then(|| group_id.clone()));
+        planned.existing = Some(ExistingResource { id, name, group: group_id });
     }
-    if !joins_group {
-        roles::check_group(session, &plan).await?;
-    }
-    let is_new = |index: &usize| disks.get(*index).is_none_or(|disk| disk.resource.is_none());
-    let new: Vec<_> = (0..plan.resources.len()).filter(is_new).map(|index| plan.resources[index].clone()).collect();
-    roles::check_resources(session, &new).await?;
+    session.client.check_planned_role(&plan).await?;
     super::refuse_second_resource(session, &pinned).await?;
     warn_of_password(session, &pinned);
     if pinned.has_emulated_tpm() {
         session.output.warn("a domain with a TPM is not migrated live; a move shuts it down and starts it again");
     }
-    Ok(Takeover { session, role, original, had_autostart, plan, disks, joins_group, done: Vec::new() })
+    Ok(Takeover { session, role, original, had_autostart, plan, done: Vec::new() })
 }
 
 /// Refuses a domain that has state besides its definition and its storage. Returns whether it has autostart.
@@ -109,9 +109,8 @@ async fn check_state(name: &str, consequence: &str) -> Result<bool, Failure> {
 }
 
 impl Takeover<'_> {
-    async fn execute(&mut self) -> Result<(), Failure> {
+    async fn start(&self, group: &str) -> Result<Outcome, Failure> {
         let (session, name) = (self.session, self.original.name().to_owned());
-        let group = self.create().await?;
         let refuse = |error| refusal(&format!("Domain {name} cannot be undefined"), &error).next("virsh list --all");
         if !session
             .describe_if_planning(format!("Domain {name} is undefined in libvirt, and the cluster keeps its XML."))
@@ -120,10 +119,10 @@ impl Takeover<'_> {
             self.check_nodes().await?;
         }
         if self.role.offline {
-            return group::show(session, &group).await;
+            return group::show(session, group).await;
         }
-        let node = self.role.owner.as_deref().filter(|_| self.joins_group);
-        group::run_operation(session, &group, session.client.online_group(&group, node), GroupGoal::Online(None)).await
+        let node = self.role.owner.as_deref().filter(|_| self.plan.existing_group.is_some());
+        group::run_operation(session, group, session.client.online_group(group, node), GroupGoal::Online(None)).await
     }
 
     /// Refuses a domain that a node's libvirt still has, and warns of what a node lacks. The nodes know what to look for
@@ -142,60 +141,25 @@ impl Takeover<'_> {
         Ok(())
     }
 
-    /// Creates the role, offline. Returns the ID of its group.
+    /// Creates the role, offline, and records how to undo that. Returns the ID of its group.
     async fn create(&mut self) -> Result<String, Failure> {
         let client = &self.session.client;
-        let group =
-            if self.joins_group { client.group(&self.plan.group).await?.id } else { self.create_group().await? };
-        let mut ids = Vec::new();
-        for (index, planned) in self.plan.resources.clone().into_iter().enumerate() {
-            let id = match self.disks.get(index).filter(|disk| disk.resource.is_some()) {
-                Some(_) => self.take_disk(&planned.name, &group, !planned.properties.is_empty()).await?,
-                None => {
-                    let id = client.create_resource(&group, &planned.name, planned.type_name, false).await?.to_string();
-                    self.done.push(Step::CreatedResource(id.clone()));
-                    id
-                }
+        let mut changed_disks = Vec::new();
+        for planned in &self.plan.resources {
+            let is_changed = |disk: &&ExistingResource| {
+                self.plan.existing_group.as_ref() != Some(&disk.group) || !planned.properties.is_empty()
             };
-            if !planned.properties.is_empty() {
-                resource::set_initial_properties(self.session, &id, planned.properties.clone()).await?;
+            if let Some(disk) = planned.existing.as_ref().filter(is_changed) {
+                let mounts = list(self.session, &disk.id, MOUNT_POINTS).await?;
+                changed_disks.push(Step::ChangedDisk(Box::new(client.resource(&disk.id).await?), mounts));
             }
-            if !planned.dependencies.is_empty() {
-                client
-                    .set_dependencies(&id, &self.plan.expression(&planned, |index| String::clone(&ids[index])))
-                    .await?;
-            }
-            ids.push(id);
         }
+        let group = client.create_planned_role(&self.plan).await?.group;
+        self.done.extend(self.plan.existing_group.is_none().then(|| Step::CreatedGroup(group.clone())));
+        self.done.extend(changed_disks);
+        let created = self.plan.resources.iter().filter(|planned| planned.existing.is_none());
+        self.done.extend(created.map(|planned| Step::CreatedResource(planned.name.clone())));
         Ok(group)
-    }
-
-    async fn create_group(&mut self) -> Result<String, Failure> {
-        let client = &self.session.client;
-        let owner = match &self.role.owner {
-            Some(node) => client.node(node).await?.id,
-            None => client.status().await?.node_id,
-        };
-        let group = client.create_group_on(&self.plan.group, self.plan.group_type, NodeId(owner)).await?.to_string();
-        self.done.push(Step::CreatedGroup(group.clone()));
-        let period = self.plan.resiliency_period_s.map(Value::Dword);
-        client.set_property(Object::Group(&group), PropertyScope::Common, "ResiliencyPeriod", period).await?;
-        Ok(group)
-    }
-
-    /// Brings the resource of a disk into the group, and returns its ID.
-    async fn take_disk(&mut self, name: &str, group: &str, gets_mount_point: bool) -> Result<String, Failure> {
-        let client = &self.session.client;
-        let disk = client.resource(name).await?;
-        if disk.group_id != group || gets_mount_point {
-            let mounts = list(self.session, &disk.id, MOUNT_POINTS).await?;
-            self.done.push(Step::ChangedDisk(Box::new(disk.clone()), mounts));
-            client.take_disk_offline(&disk).await?;
-        }
-        if disk.group_id != group {
-            client.change_resource_group(&disk.id, group).await?;
-        }
-        Ok(disk.id)
     }
 
     /// Undoes all steps, and returns the error to report.

@@ -1,11 +1,9 @@
-//! Builds the registry batches that restore the values of a backup. Relationships between objects are restored by
-//! [`super::objects`].
+//! Builds the registry batches that restore what applications have stored, and the security descriptors of keys.
 
-use super::objects::CLASSES;
 use super::subkey_names;
+use api::classification::DataClass;
 use api::keys;
 use bytes::Bytes;
-use model::fold::equals;
 use model::hive::{Key, join};
 use model::{Hive, Value};
 use proto::MESSAGE_BYTES_MAX;
@@ -13,43 +11,6 @@ use proto::command::types::{BATCH_STEPS_MAX, BatchStep};
 
 /// Maximum size of the values in one batch.
 const BATCH_BYTES_MAX: usize = MESSAGE_BYTES_MAX / 4;
-
-/// Keys that are not restored: nodes and their keys, tokens, the delivery state of alerts, and networks, which a
-/// restore does not handle.
-const SKIPPED_KEYS: &[&str] = &[
-    keys::NODES,
-    keys::EVICTED_NODES,
-    keys::DELETED_NAMES,
-    keys::VAULT,
-    crate::security::token::CLIENTS,
-    keys::NETWORKS,
-    keys::NETWORK_INTERFACES,
-    api::alert::DELIVERIES,
-    api::rolling_update::KEY,
-    api::https::KEY,
-    api::https::IDEMPOTENCY_KEYS,
-];
-/// Root values that are not restored, because they describe the cluster's identity and state rather than its settings.
-/// This includes the access list, because an old one would grant rights that have been revoked.
-const SKIPPED_ROOT_VALUES: &[&str] = &[
-    keys::CLUSTER_NAME,
-    keys::CLUSTER_INSTANCE_ID,
-    keys::CLUSTER_NAME_RESOURCE,
-    keys::CLUSTER_GROUP,
-    keys::AVAILABLE_STORAGE,
-    keys::FUNCTIONAL_LEVEL,
-    keys::UPGRADE_VERSION,
-    keys::UPGRADE_IN_PROGRESS,
-    keys::FIX_QUORUM,
-    keys::MAINTENANCE_MODE,
-    keys::LEFT_BEHIND,
-    keys::QUORUM_RESOURCE,
-    keys::WITNESS_PLACES,
-    keys::WITNESS_LATENCY,
-    model::security::access::PROPERTY,
-];
-/// The private property of the cluster that holds its health faults.
-const HEALTH: &str = model::health::PROPERTY;
 
 /// The writes that turn one hive into another.
 #[derive(Default)]
@@ -70,55 +31,27 @@ pub(super) struct RestorePlan {
 impl RestorePlan {
     pub(super) fn new(current: &Hive, target: &Hive) -> RestorePlan {
         let mut plan = RestorePlan::default();
-        let (current, target) = (current.root(), target.root());
-        plan.restore_values("", Some(current), target, SKIPPED_ROOT_VALUES);
-        for name in subkey_names(Some(current), Some(target)) {
-            let (now, then) = (current.subkey(&name), target.subkey(&name));
-            let is_in = |list: &[&str]| list.iter().any(|other| equals(other, &name));
-            if is_in(SKIPPED_KEYS) || is_in(keys::RESERVED_CLASSES) {
-                continue;
-            }
-            if let Some(class) = CLASSES.iter().find(|class| equals(class.key, &name)) {
-                let both = now.into_iter().flat_map(Key::subkeys);
-                let both = both.filter_map(|now| Some((now, then?.subkey(now.name())?)));
-                both.for_each(|(now, then)| {
-                    plan.restore_object(&join(class.key, now.name()), class.structure, now, then)
-                });
-            } else if equals(&name, "Parameters") {
-                plan.restore_properties(&name, now, then, &[HEALTH]);
-            } else {
-                plan.restore_key(&name, now, then);
+        for name in subkey_names(Some(current.root()), Some(target.root())) {
+            let (now, then) = (current.key(&name), target.key(&name));
+            match DataClass::of_key(&name) {
+                DataClass::ApplicationData => plan.restore_key(&name, now, then),
+                DataClass::Configuration if keys::CLASSES.contains(&name.as_str()) => {
+                    for object in then.into_iter().flat_map(Key::subkeys) {
+                        let present = now.and_then(|class| class.subkey(object.name()));
+                        plan.restore_object(&join(&name, object.name()), present, object);
+                    }
+                }
+                _ => {}
             }
         }
         plan
     }
 
-    fn restore_object(&mut self, path: &str, structure: &[&str], current: &Key, target: &Key) {
-        self.restore_values(path, Some(current), target, structure);
-        self.restore_descriptor(path, Some(current), target);
-        // A client of an NFS server that was recorded at the time of the backup may have lost its locks since.
-        for name in
-            subkey_names(Some(current), Some(target)).into_iter().filter(|name| !equals(name, keys::NFS_CLIENTS))
-        {
-            let below = join(path, &name);
-            let (now, then) = (current.subkey(&name), target.subkey(&name));
-            match equals(&name, "Parameters") {
-                true => self.restore_properties(&below, now, then, &[]),
-                false => self.restore_key(&below, now, then),
-            }
-        }
-    }
-
-    /// Restores a key of private properties. The key itself is never deleted, only its values.
-    fn restore_properties(&mut self, path: &str, current: Option<&Key>, target: Option<&Key>, skipped: &[&str]) {
-        match target {
-            Some(target) => self.restore_values(path, current, target, skipped),
-            None => {
-                for (name, _) in current.iter().flat_map(|key| key.values()) {
-                    if !skipped.iter().any(|other| equals(other, name)) {
-                        self.push_value_step(path, BatchStep::DeleteValue { name: name.into() }, 0);
-                    }
-                }
+    fn restore_object(&mut self, path: &str, current: Option<&Key>, target: &Key) {
+        self.restore_descriptor(path, current, target);
+        for name in subkey_names(current, Some(target)) {
+            if DataClass::of_object_subkey(&name) == DataClass::ApplicationData {
+                self.restore_key(&join(path, &name), current.and_then(|key| key.subkey(&name)), target.subkey(&name));
             }
         }
     }
@@ -135,7 +68,7 @@ impl RestorePlan {
             self.keys += 1;
             self.select_key(path);
         }
-        self.restore_values(path, current, target, &[]);
+        self.restore_values(path, current, target);
         self.restore_descriptor(path, current, target);
         for name in subkey_names(current, Some(target)) {
             let now = current.and_then(|key| key.subkey(&name));
@@ -143,15 +76,14 @@ impl RestorePlan {
         }
     }
 
-    fn restore_values(&mut self, path: &str, current: Option<&Key>, target: &Key, skipped: &[&str]) {
-        let is_skipped = |name: &str| skipped.iter().any(|other| equals(other, name));
+    fn restore_values(&mut self, path: &str, current: Option<&Key>, target: &Key) {
         let now = |name: &str| current.and_then(|key| key.value(name));
-        for (name, value) in target.values().filter(|(name, value)| now(name) != Some(*value) && !is_skipped(name)) {
+        for (name, value) in target.values().filter(|(name, value)| now(name) != Some(*value)) {
             let (size, value): (_, Value) = (value.size(), value.clone());
             self.push_value_step(path, BatchStep::SetValue { name: name.into(), value }, size);
         }
         let gone = current.iter().flat_map(|key| key.values()).filter(|(name, _)| target.value(name).is_none());
-        for (name, _) in gone.filter(|(name, _)| !is_skipped(name)) {
+        for (name, _) in gone {
             self.push_value_step(path, BatchStep::DeleteValue { name: name.into() }, 0);
         }
     }
@@ -231,52 +163,29 @@ mod tests {
     }
 
     #[test]
-    fn plan_restores_values_but_not_identity_or_state() {
-        let then = hive(&[
-            ("App", "a", 1),
-            ("App\\Old", "b", 2),
-            ("Groups\\1", "FailoverThreshold", 3),
-            ("Groups\\1\\Parameters", "p", 4),
-            ("Groups\\1", "PersistentState", 0),
-            ("Groups\\2", "Priority", 5),
-            ("Nodes\\1", "NodeWeight", 6),
-            ("", "ClusterName", 7),
-            ("", "SameSubnetDelay", 8),
-        ]);
+    fn plan_restores_only_application_data() {
+        let then =
+            hive(&[("App", "a", 1), ("App\\Old", "b", 2), ("Groups\\1\\Own", "c", 3), ("Nodes\\1", "NodeWeight", 6)]);
         let now = hive(&[
             ("App", "a", 10),
             ("App", "new", 10),
             ("App\\New\\Deep", "x", 10),
-            ("Groups\\1", "FailoverThreshold", 10),
-            ("Groups\\1\\Parameters", "q", 10),
-            ("Groups\\1", "PersistentState", 1),
-            ("Groups\\3", "Priority", 10),
+            ("Groups\\1\\NfsClients", "x", 10),
             ("Nodes\\1", "NodeWeight", 10),
-            ("", "ClusterName", 10),
         ]);
-        let plan = RestorePlan::new(&now, &then);
-        let after = apply_plan(now.clone(), &plan);
-        let number = |path: &str, name: &str| match after.value(path, name) {
-            Some(Value::Dword(number)) => Some(*number),
-            _ => None,
-        };
-        assert_eq!((number("App", "a"), number("App", "new"), number("App\\Old", "b")), (Some(1), None, Some(2)));
+        let after = apply_plan(now.clone(), &RestorePlan::new(&now, &then));
+        let number = |path: &str, name: &str| after.key(path).and_then(|key| api::stored::number(key, name));
+        assert_eq!([number("App", "a"), number("App", "new"), number("App\\Old", "b")], [Some(1), None, Some(2)]);
         assert!(after.key("App\\New").is_none());
-        assert_eq!(
-            (number("Groups\\1", "FailoverThreshold"), number("Groups\\1", "PersistentState")),
-            (Some(3), Some(1))
-        );
-        assert_eq!((number("Groups\\1\\Parameters", "p"), number("Groups\\1\\Parameters", "q")), (Some(4), None));
-        assert_eq!((number("Groups\\3", "Priority"), after.key("Groups\\2").is_none()), (Some(10), true));
-        assert_eq!((number("Nodes\\1", "NodeWeight"), number("", "ClusterName")), (Some(10), Some(10)));
-        assert_eq!(number("", "SameSubnetDelay"), Some(8));
+        assert_eq!([number("Groups\\1\\Own", "c"), number("Groups\\1\\NfsClients", "x")], [Some(3), Some(10)]);
+        assert_eq!(number("Nodes\\1", "NodeWeight"), Some(10));
         let again = RestorePlan::new(&after, &then);
         assert_eq!((again.batches.len(), again.values, again.keys), (0, 0, 0));
     }
 
     #[test]
     fn plan_skips_access_list_and_tokens() {
-        let then = hive(&[("", model::security::access::PROPERTY, 1), (crate::security::token::CLIENTS, "ada", 1)]);
+        let then = hive(&[("", model::security::access::PROPERTY, 1), (api::token::KEYS, "ada", 1)]);
         assert!(RestorePlan::new(&hive(&[]), &then).batches.is_empty());
     }
 

@@ -1,7 +1,6 @@
 //! Plans the addresses and network name of a role.
 
-use super::{PlannedResource, RolePlan, assignment};
-use crate::args::workloads::role::{Address, ClientAccess};
+use super::{Address, PlannedResource, RolePlan, assignment};
 use std::net::{IpAddr, Ipv4Addr};
 
 /// Indexes of the resources through which clients reach the role.
@@ -10,14 +9,14 @@ pub(super) struct AccessPoint {
     name: Option<usize>,
 }
 
-pub(super) fn add(plan: &mut RolePlan, clients: &ClientAccess) -> AccessPoint {
-    let count = clients.address.len();
+pub(super) fn add(plan: &mut RolePlan, given: &[Address], network_name: Option<&str>) -> AccessPoint {
+    let count = given.len();
     let mut addresses = Vec::new();
-    for (index, address) in clients.address.iter().enumerate() {
+    for (index, address) in given.iter().enumerate() {
         let number = if count > 1 { format!("-{}", index + 1) } else { String::new() };
         addresses.push(plan.add(address_resource(format!("{}-address{number}", plan.group), *address)));
     }
-    let name = clients.network_name.as_ref().map(|name| {
+    let name = network_name.map(|name| {
         let mut resource =
             PlannedResource::new(format!("{}-name", plan.group), "Network Name", vec![assignment("Name", name)]);
         resource.dependencies.push(addresses.clone());
@@ -34,7 +33,7 @@ impl AccessPoint {
     }
 }
 
-pub(crate) fn address_resource(name: String, Address { address, prefix }: Address) -> PlannedResource {
+pub fn address_resource(name: String, Address { address, prefix }: Address) -> PlannedResource {
     let mut properties = vec![assignment("Address", &address.to_string())];
     match address {
         IpAddr::V4(_) => {

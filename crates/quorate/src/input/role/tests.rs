@@ -4,19 +4,20 @@ use super::*;
 use crate::args::workloads::role::RoleCommand;
 use crate::args::{Cli, Command};
 use clap::Parser;
+use role_planner::{PlannedResource, RolePlan};
 
 fn planned(args: &[&str]) -> Result<RolePlan, Failure> {
     let all = [&["quorate", "role", "create"], args].concat();
     let cli = Cli::try_parse_from(all).unwrap_or_else(|error| panic!("{args:?}: {error}"));
     let Command::Role(RoleCommand::Create(kind)) = cli.command else { panic!("it is another command") };
-    plan(&kind)
+    Ok(role_planner::plan(&spec(&kind)?)?)
 }
 
 /// Formats each planned resource as `NAME: TYPE PROPERTY=VALUE ... after EXPRESSION`.
 fn lines(args: &[&str]) -> Vec<String> {
     let plan = planned(args).unwrap();
     let line = |resource: &PlannedResource| {
-        let text = |set: &Assignment| format!(" {}={}", set.name, set.text.as_deref().unwrap_or("?"));
+        let text = |set: &Assignment| format!(" {}={}", set.name, set.input.to_text().unwrap());
         let properties: String = resource.properties.iter().map(text).collect();
         let after = plan.expression(resource, |index| plan.resources[index].name.clone());
         let after = if after.is_empty() { String::new() } else { format!(" after {after}") };
@@ -81,7 +82,7 @@ fn database_binaries_match_the_data_version() {
     let plan = planned(&["database", "DB", "--data", "/srv/pg", "--address", "10.0.0.50"]).unwrap();
     let server = plan.resources.last().unwrap();
     let property = |name: &str| {
-        let found = server.properties.iter().find(|set| set.name == name).and_then(|set| set.text.clone());
+        let found = server.properties.iter().find(|set| set.name == name).and_then(|set| set.input.to_text());
         found.unwrap_or_else(|| panic!("there is no {name}"))
     };
     assert_eq!((property("CurrentDirectory"), property("User")), ("/srv/pg".into(), "postgres".into()));
@@ -89,7 +90,7 @@ fn database_binaries_match_the_data_version() {
     assert!(line.contains("/usr/lib/postgresql/$v/bin:/usr/pgsql-$v/bin:$PATH"), "{line}");
     assert!(line.ends_with("-c listen_addresses=localhost,10.0.0.50"), "{line}");
     let own = planned(&["database", "DB", "--data", "/srv/pg", "--config", "/etc/my pg.conf"]).unwrap();
-    let line = own.resources[0].properties[0].text.clone().unwrap();
+    let line = own.resources[0].properties[0].input.to_text().unwrap();
     assert!(line.contains("c='/etc/my pg.conf'") && !line.contains("listen_addresses"), "{line}");
 }
 
@@ -141,7 +142,7 @@ fn role_of_a_domain_has_its_name_unless_another_is_given() {
     let named = |args: &[&str]| {
         let all = [&["quorate", "role", "create", "virtual-machine", "--domain", "web"], args].concat();
         let Command::Role(RoleCommand::Create(kind)) = Cli::try_parse_from(all).unwrap().command else { panic!() };
-        let role = domain::named(role_of(&kind), "web");
+        let role = named_after_domain(kind.role(), "web");
         (role.name, role.properties.into_iter().map(|property| property.name).collect::<Vec<_>>().join(" "))
     };
     assert_eq!(named(&["--disk", "naa.1"]), ("web".into(), String::new()));

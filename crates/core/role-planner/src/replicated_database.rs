@@ -1,8 +1,10 @@
 //! Plans PostgreSQL with streaming replication: the replicas, the group of the primary, and one for readers.
 
-use super::{PlannedResource, RolePlan, assignment, client_access, plain_name, with_overrides};
-use crate::args::workloads::role::{ClientAccess, CommitMode, Database};
-use model::secret;
+use super::{
+    Address, CommitMode, Database, PlannedResource, RolePlan, RoleSpec, assignment, client_access, invalid, plain_name,
+    with_overrides,
+};
+use model::{Refusal, secret};
 use resource_schema::types::postgresql as schema;
 use resource_schema::types::role::{PRIMARY_TYPE, STANDBY_TYPE};
 
@@ -10,11 +12,15 @@ use resource_schema::types::role::{PRIMARY_TYPE, STANDBY_TYPE};
 const RESTART_POLICY: [(&str, &str); 3] =
     [("RestartPeriod", "60000"), ("RestartThreshold", "5"), ("RetryPeriodOnFailure", "60000")];
 
-pub(crate) fn superuser_secret(group: &str) -> String {
+pub fn superuser_secret(group: &str) -> String {
     format!("postgres-{}", plain_name(group))
 }
 
-pub(super) fn add(plan: &mut RolePlan, database: &Database, count: u8) {
+pub(super) fn add(plan: &mut RolePlan, spec: &RoleSpec, database: &Database, count: u8) -> Result<(), Refusal> {
+    if count < 2 || spec.disk.is_some() {
+        return Err(invalid("A replicated database has at least two replicas, and no shared disk"));
+    }
+    database.read_addresses.iter().try_for_each(Address::check)?;
     let name = plain_name(&plan.group);
     let is_strict = database.commit.map_or(count > 2, |mode| mode == CommitMode::Strict);
     let secrets = [
@@ -27,7 +33,7 @@ pub(super) fn add(plan: &mut RolePlan, database: &Database, count: u8) {
     ];
     properties.extend(database.config.iter().map(|file| assignment(schema::CONFIG_FILE, file)));
     properties.extend(RESTART_POLICY.map(|(name, value)| assignment(name, value)));
-    let overrides = &database.role.properties;
+    let overrides = &spec.properties;
     for (property, secret) in
         secrets.into_iter().filter(|(name, _)| !overrides.iter().any(|it| it.name.eq_ignore_ascii_case(name)))
     {
@@ -40,23 +46,25 @@ pub(super) fn add(plan: &mut RolePlan, database: &Database, count: u8) {
         with_overrides(properties, overrides),
     );
     plan.template = Some(Box::new(RolePlan::template_for(replica)));
-    add_role(plan, "primary", PRIMARY_TYPE.name, &database.clients);
-    if !database.read_address.is_empty() {
+    add_role(plan, "primary", PRIMARY_TYPE.name, &spec.addresses, spec.network_name.as_deref());
+    if !database.read_addresses.is_empty() {
         let mut readers =
             RolePlan { group: format!("{}-read", plan.group), group_type: plan.group_type, ..RolePlan::default() };
-        add_role(
-            &mut readers,
-            "standby",
-            STANDBY_TYPE.name,
-            &ClientAccess { address: database.read_address.clone(), network_name: None },
-        );
+        add_role(&mut readers, "standby", STANDBY_TYPE.name, &database.read_addresses, None);
         plan.readers = Some(Box::new(readers));
     }
+    Ok(())
 }
 
-fn add_role(plan: &mut RolePlan, suffix: &str, type_name: &'static str, clients: &ClientAccess) {
+fn add_role(
+    plan: &mut RolePlan,
+    suffix: &str,
+    type_name: &'static str,
+    addresses: &[Address],
+    network_name: Option<&str>,
+) {
     let role = plan.add(PlannedResource::new(format!("{}-{suffix}", plan.group), type_name, Vec::new()));
-    for address in client_access::add(plan, clients).addresses {
+    for address in client_access::add(plan, addresses, network_name).addresses {
         plan.resources[address].dependencies.push(vec![role]);
     }
 }

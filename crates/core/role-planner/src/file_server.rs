@@ -1,30 +1,35 @@
 //! Plans a file server, with one File Share per directory.
 
-use super::{PlannedResource, RolePlan, assignment, client_access, with_overrides};
-use crate::args::properties::Assignment;
-use crate::args::workloads::role::{FileServer, Protocol};
-use crate::exit_status::Failure;
-use model::fold;
+use super::{
+    FileServer, PlannedResource, Protocol, RolePlan, RoleSpec, assignment, client_access, invalid, with_overrides,
+};
+use model::property::input::Assignment;
+use model::{Refusal, fold};
 use resource_schema::{FILE_SHARE_ADDRESSES, check_share_name};
 use std::path::Path;
 
-pub(super) fn add(plan: &mut RolePlan, server: &FileServer, disk: Option<usize>) -> Result<(), Failure> {
+pub(super) fn add(
+    plan: &mut RolePlan,
+    spec: &RoleSpec,
+    server: &FileServer,
+    disk: Option<usize>,
+) -> Result<(), Refusal> {
     let has_addresses = |set: &Assignment| fold::equals(&set.name, FILE_SHARE_ADDRESSES);
-    if server.protocol == Protocol::Smb
-        && server.clients.address.is_empty()
-        && !server.role.properties.iter().any(has_addresses)
-    {
+    if server.protocol == Protocol::Smb && spec.addresses.is_empty() && !spec.properties.iter().any(has_addresses) {
         let message = "a file server needs an address for its clients, such as --address 10.0.0.90";
-        return Err(Failure::usage(message).next("quorate role create file-server --help"));
+        return Err(invalid(message).next("quorate role create file-server --help"));
     }
-    let access_point = client_access::add(plan, &server.clients);
+    if server.protocol == Protocol::Nfs && server.clients.is_empty() {
+        return Err(invalid("An NFS server needs the clients that may use it"));
+    }
+    let access_point = client_access::add(plan, &spec.addresses, spec.network_name.as_deref());
     let mut shares = Vec::new();
-    for share in &server.share {
+    for share in &server.shares {
         let (name, path) = parse_share(share)?;
         if server.protocol == Protocol::Smb {
-            check_share_name(&name).map_err(|error| Failure::usage(error.to_string()))?;
+            check_share_name(&name).map_err(|error| invalid(error.to_string()))?;
         }
-        let properties = with_overrides(properties(server, &name, path), &server.role.properties);
+        let properties = with_overrides(properties(spec, server, &name, path), &spec.properties);
         let mut resource = PlannedResource::new(format!("{}-{name}", plan.group), "File Share", properties);
         if server.protocol == Protocol::Smb {
             resource.dependencies = access_point.dependencies();
@@ -42,23 +47,23 @@ pub(super) fn add(plan: &mut RolePlan, server: &FileServer, disk: Option<usize>)
     Ok(())
 }
 
-fn properties(server: &FileServer, name: &str, path: &str) -> Vec<Assignment> {
+fn properties(spec: &RoleSpec, server: &FileServer, name: &str, path: &str) -> Vec<Assignment> {
     let mut properties = vec![assignment("ShareName", name), assignment("Path", path)];
     if server.protocol == Protocol::Nfs {
         properties.push(assignment("Protocol", "NFS"));
     }
-    if !server.client.is_empty() {
-        properties.push(assignment("Clients", &server.client.join(",")));
+    if !server.clients.is_empty() {
+        properties.push(assignment("Clients", &server.clients.join(",")));
     }
-    if let (Some(mount), Protocol::Smb) = (&server.role.mount, server.protocol) {
-        let state = Path::new(mount).join(".samba");
+    if let (Some(disk), Protocol::Smb) = (&spec.disk, server.protocol) {
+        let state = Path::new(&disk.mount).join(".samba");
         properties.push(assignment("StateDirectory", &state.display().to_string()));
     }
     properties
 }
 
 /// Parses `Data=/srv/data` or just `/srv/data`.
-fn parse_share(share: &str) -> Result<(String, &str), Failure> {
+fn parse_share(share: &str) -> Result<(String, &str), Refusal> {
     let (name, path) = match share.split_once('=') {
         Some((name, path)) if !name.contains('/') => (Some(name.to_owned()), path),
         _ => (None, share),
@@ -68,7 +73,7 @@ fn parse_share(share: &str) -> Result<(String, &str), Failure> {
         Some(name) if path.starts_with('/') => Ok((name, path)),
         _ => {
             let message = format!("{share:?} is not a valid share; expected NAME=/DIRECTORY or /DIRECTORY");
-            Err(Failure::usage(message).next("quorate role create file-server --help"))
+            Err(invalid(message).next("quorate role create file-server --help"))
         }
     }
 }

@@ -4,9 +4,9 @@
 //! Each node picks the server binaries by the version of the data directory, since both Debian and PostgreSQL's Red Hat
 //! packages install several versions side by side.
 
-use super::assignment;
-use crate::args::properties::Assignment;
-use crate::args::workloads::role::Database;
+use super::{Database, RoleSpec, assignment, invalid};
+use model::Refusal;
+use model::property::input::Assignment;
 use model::shell_word;
 
 const FIND_BINARIES: &str = "v=$(cat PG_VERSION) && PATH=/usr/lib/postgresql/$v/bin:/usr/pgsql-$v/bin:$PATH";
@@ -29,10 +29,11 @@ const HEALTH_CHECK: &str = concat!(
     r#"pg_isready --quiet --host="$(sed -n 5p postmaster.pid)" --port="$(sed -n 4p postmaster.pid)""#,
 );
 
-pub(super) fn properties(database: &Database) -> Vec<Assignment> {
-    let data = database.data.as_ref().or(database.role.mount.as_ref()).map_or("", String::as_str);
+pub(super) fn properties(spec: &RoleSpec, database: &Database) -> Result<Vec<Assignment>, Refusal> {
+    let data = database.data.as_ref().or(spec.disk.as_ref().map(|disk| &disk.mount));
+    let data = data.ok_or_else(|| invalid("A database needs a data directory, a disk or replicas"))?;
     let settings = database.config.as_ref().map_or(FIND_CONFIG.to_owned(), |file| format!("c={}", shell_word(file)));
-    let addresses: Vec<String> = database.clients.address.iter().map(|own| own.address.to_string()).collect();
+    let addresses: Vec<String> = spec.addresses.iter().map(|own| own.address.to_string()).collect();
     let listen = match addresses.is_empty() {
         true => String::new(),
         false => format!(" -c listen_addresses=localhost,{}", addresses.join(",")),
@@ -41,7 +42,7 @@ pub(super) fn properties(database: &Database) -> Vec<Assignment> {
         "{FIND_BINARIES} && {settings} && {DISOWN_LOCK_FILE} && \
          exec postgres -D \"$PWD\" -c data_directory=\"$PWD\" -c config_file=\"$c\"{listen}"
     );
-    vec![
+    Ok(vec![
         assignment("CommandLine", &start),
         assignment("CurrentDirectory", data),
         assignment("Shell", "/bin/sh"),
@@ -50,7 +51,7 @@ pub(super) fn properties(database: &Database) -> Vec<Assignment> {
         // SIGTERM would wait for the last client to disconnect.
         assignment("StopSignal", "SIGINT"),
         assignment("TerminateDelay", "60000"),
-    ]
+    ])
 }
 
 #[cfg(test)]

@@ -1,0 +1,88 @@
+//! Tests that one command is one change.
+
+use crate::support::bootstrap;
+use crate::support::shell::Shell;
+
+const CREATING: [&str; 5] = [
+    "role create application Shop --command 'sleep 1000' --address 10.1.0.9 --network-name shop --offline RestartDelay=7",
+    "role create address Front --address 10.1.0.8 --check tcp:localhost:1 --command 'sleep 1000' --offline",
+    "role create database DB --replicas 2 --address 10.1.0.7 --read-address 10.1.0.6 --offline",
+    "resource create app --group Spare --type 'Generic Application' CommandLine=true RestartDelay=7",
+    "task create nightly --group Spare --schedule @yearly --command true",
+];
+
+#[test]
+fn killed_command_leaves_all_or_nothing() {
+    let dir = tempfile::tempdir().unwrap();
+    let services = bootstrap(dir.path(), 2);
+    let sh = Shell(&services);
+    sh.ok("quorate group create Spare");
+    let state = || sh.ok("quorate export; quorate -o json secret list | grep -v changed");
+    let changes = || sh.json("quorate history --limit 0").as_array().unwrap().len();
+    let (nothing, mut random) = (state(), fastrand::Rng::with_seed(59));
+    for command in CREATING {
+        let (before, started) = (changes(), std::time::Instant::now());
+        sh.ok(&format!("quorate {command}"));
+        let (seconds, all) = (started.elapsed().as_secs_f64(), state());
+        assert_eq!(changes(), before + 1, "{command}");
+        for _ in 0..8 {
+            // The killed command's request may still be on its way, so this does not assume which state it finds.
+            if state() == all {
+                sh.ok("quorate revert last");
+            }
+            sh.run(&format!("timeout --signal KILL {:.3} quorate {command}", 0.001 + seconds * random.f64()));
+            let left = state();
+            assert!(left == all || left == nothing, "{command} has left {left}");
+        }
+        sh.run(&format!("quorate {command}"));
+        sh.ok("quorate revert last");
+        assert_eq!(state(), nothing, "{command}");
+    }
+}
+
+#[test]
+fn role_is_listed_restarted_and_deleted_as_a_whole() {
+    let dir = tempfile::tempdir().unwrap();
+    let services = bootstrap(dir.path(), 2);
+    let sh = Shell(&services);
+    let empty = sh.ok("quorate export");
+    sh.ok(&format!("quorate {}; quorate {}", CREATING[1], CREATING[2]));
+    sh.ok("quorate role create application Shop --command 'sleep 1000'");
+    let roles = sh.json("quorate role list");
+    let mut names = Vec::from_iter(roles.as_array().unwrap().iter().map(|role| role["name"].as_str().unwrap()));
+    names.sort_unstable();
+    assert_eq!(names, ["DB", "Front", "Shop"]);
+
+    let attempt = || sh.json("quorate resource show Shop")["attempt"].as_u64().unwrap();
+    let before = attempt();
+    sh.prints("quorate group restart Shop --dry-run", "Shop");
+    sh.prints("quorate group restart Shop", "Online");
+    assert_eq!(attempt(), before + 1);
+
+    sh.fails("quorate role delete Shop", "role delete Shop --force");
+    sh.ok("quorate role delete Shop --force; quorate role delete Front; quorate role delete DB");
+    assert_eq!(sh.ok("quorate export"), empty);
+    sh.ok("quorate revert last; quorate group show DB-read");
+}
+
+#[test]
+fn failed_task_is_a_problem_until_it_succeeds() {
+    let dir = tempfile::tempdir().unwrap();
+    let services = bootstrap(dir.path(), 1);
+    let sh = Shell(&services);
+    sh.ok("quorate task create dump --schedule @yearly --command 'exit 3'");
+    sh.fails("quorate task run dump", "exit status 3");
+    sh.fails("quorate status --check", "its last run");
+    sh.prints("quorate task set dump --command true --schedule @monthly", "@monthly");
+    sh.ok("quorate task run dump; quorate status --check");
+}
+
+#[test]
+fn revoked_token_is_not_revived() {
+    let dir = tempfile::tempdir().unwrap();
+    let services = bootstrap(dir.path(), 1);
+    let sh = Shell(&services);
+    sh.ok("quorate access token deploy full; quorate access remove key:deploy");
+    sh.prints("quorate history", " full]");
+    sh.fails("quorate revert last", "stays revoked");
+}
