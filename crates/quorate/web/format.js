@@ -11,6 +11,8 @@ const TONES = {
     Standby: 'good',
     Enabled: 'good',
     Delivered: 'good',
+    Succeeded: 'good',
+    Running: 'busy',
     Disabled: 'off',
     Stopped: 'off',
     Silenced: 'held',

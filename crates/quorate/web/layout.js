@@ -4,6 +4,7 @@ import { logOut } from './api/session.js';
 import { ChangeDialog } from './components/change-dialog.js';
 import { createRoleButton } from './components/create-role.js';
 import { button } from './components/elements.js';
+import { Toasts } from './components/toasts.js';
 import { timestamp, toLabel } from './format.js';
 import { Panel } from './panels/panel.js';
 import { currentRoute } from './router.js';
@@ -21,6 +22,7 @@ import { OverviewView } from './views/overview.js';
 import { PlacementView } from './views/placement.js';
 import { SearchView } from './views/search.js';
 import { StorageView } from './views/storage.js';
+import { TasksView } from './views/tasks.js';
 import { TimelineView } from './views/timeline.js';
 
 /** The component of each view, and the number beside its name. @type {Record<string, [any, (() => number)?]>} */
@@ -28,6 +30,7 @@ const VIEWS = {
     overview: [OverviewView],
     groups: [GroupsView, () => cluster.groups.size],
     nodes: [NodesView, () => cluster.nodes.size],
+    tasks: [TasksView],
     placement: [PlacementView],
     networks: [NetworksView],
     storage: [StorageView],
@@ -76,14 +79,15 @@ export function Layout() {
             route.name && h(Panel, { key: `${route.kind}/${route.name}`, ...route }),
         ),
         h(ChangeDialog, null),
+        h(Toasts, null),
     ];
 }
 
 /** @param {string} search @param {(text: string) => void} setSearch */
 function header(search, setSearch) {
     const { service } = cluster;
-    const leave = () => {
-        logOut();
+    const leave = async () => {
+        await logOut();
         location.reload();
     };
     const onInput = (/** @type {any} */ event) => setSearch(event.target.value);

@@ -1,7 +1,7 @@
 // Starts the console: the login, the stream of changes, and rendering.
 
 import { loadOperations } from './api/operations.js';
-import { IS_HTTPS, logIn, logOut, refusalOf, resumeSession } from './api/session.js';
+import { forgetSession, IS_HTTPS, logIn, refusalOf, resumeSession } from './api/session.js';
 import { followUpdates } from './api/stream.js';
 import { counted } from './format.js';
 import { Layout } from './layout.js';
@@ -40,7 +40,7 @@ async function start(credentials) {
         scheduleRender();
         if (!isLoggedIn) return;
         loginError = await followUpdates(onUpdate, markDisconnected);
-        logOut();
+        forgetSession();
     } catch (error) {
         loginError = refusalOf(error);
     }

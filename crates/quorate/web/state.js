@@ -8,27 +8,27 @@ const ANNOUNCED_GROUPS_MAX = 3;
 class Cluster {
     /** @type {Service | null} */
     service = null;
-    /** @type {Map<number, ClusterNode>} */
+    /** @type {Map<number, NodeRow>} */
     nodes = new Map();
-    /** @type {Map<string, Group>} */
+    /** @type {Map<string, GroupRow>} */
     groups = new Map();
-    /** @type {ClusterEvent[]} */
+    /** @type {EventView[]} */
     events = [];
-    /** @type {Quorum | null} */
+    /** @type {QuorumView | null} */
     quorum = null;
     /** Problems that belong to neither a group nor a node. @type {Problem[]} */
     problems = [];
     /** Lost redundancy, which validation has found. @type {Problem[]} */
     degraded = [];
-    /** @type {Network[]} */
+    /** @type {NetworkView[]} */
     networks = [];
-    /** @type {Interface[]} */
+    /** @type {NetworkInterfaceView[]} */
     interfaces = [];
-    /** @type {Finding[]} */
+    /** @type {FindingView[]} */
     findings = [];
     /** Whether the initial state has arrived in full. */
     complete = false;
-    /** Groups in the order of their names. @type {Group[] | null} */
+    /** Groups in the order of their names. @type {GroupRow[] | null} */
     sorted = null;
 }
 
@@ -103,7 +103,7 @@ function applyGroups({ groups = [], gone = [] }) {
     for (const id of gone) if (incoming.groups.delete(id)) incoming.sorted = null;
 }
 
-/** Tells screen readers which groups have changed, when the change is over. @param {Group[]} groups */
+/** Tells screen readers which groups have changed, when the change is over. @param {GroupRow[]} groups */
 function announceGroups(groups) {
     const ended = groups.filter(group => {
         const before = incoming.groups.get(group.id);
@@ -126,7 +126,7 @@ export const byName = (a, b) => compare(a.name, b.name);
 export function groupsByName() {
     cluster.sorted ??= [...cluster.groups.values()].sort(byName);
     // The order is still right, but groups may have changed.
-    return cluster.sorted.map(({ id }) => /** @type {Group} */ (cluster.groups.get(id)));
+    return cluster.sorted.map(({ id }) => /** @type {GroupRow} */ (cluster.groups.get(id)));
 }
 
 /** @param {string} name or id */
@@ -165,7 +165,7 @@ export function allHeld() {
     return [...all.flatMap(it => it.held ?? []), ...maintained];
 }
 
-/** @param {(node: ClusterNode) => boolean} [which] */
+/** @param {(node: NodeRow) => boolean} [which] */
 export const nodeNames = (which = () => true) => [...cluster.nodes.values()].filter(which).map(node => node.name);
 
 const waiting = { any: Promise.withResolvers(), own: Promise.withResolvers() };

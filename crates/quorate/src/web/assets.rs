@@ -34,6 +34,7 @@ const FILES: &[File] = &[
 /// All of them are loaded before the login. On loopback, a later one could come from another program.
 const SCRIPTS: &[File] = scripts! {
     "api/operations.js"
+    "api/outcome.js"
     "api/query.js"
     "api/session.js"
     "api/stream.js"
@@ -50,6 +51,7 @@ const SCRIPTS: &[File] = scripts! {
     "components/plan.js"
     "components/properties.js"
     "components/timeline.js"
+    "components/toasts.js"
     "components/trends.js"
     "format.js"
     "layout.js"
@@ -76,6 +78,7 @@ const SCRIPTS: &[File] = scripts! {
     "views/placement.js"
     "views/search.js"
     "views/storage.js"
+    "views/tasks.js"
     "views/timeline.js"
 };
 

@@ -6,6 +6,9 @@ import { HttpError, signedFetch } from './session.js';
 const BASE_PATH = '/api/v1';
 /** The access bits, any of which gives a right. @type {Record<string, number>} */
 const RIGHTS = { read: 0x1, operate: 0x4002, full: 0x2 };
+/** The operations that lose something, or that can corrupt data if the user is wrong. */
+const DESTRUCTIVE =
+    /-(delete|evict|fail|confirm-off|confirm-stopped|force-promotion)$|^(volume-remove|access-remove|access-block)$/;
 
 /** The operations by their IDs; empty until they are loaded. @type {Map<string, Operation>} */
 export const operations = new Map();
@@ -56,6 +59,9 @@ function parseOperation(method, path, described) {
 
 /** @param {string} id */
 export const isPermitted = id => ((cluster.service?.access ?? 0) & RIGHTS[operations.get(id)?.rights ?? '']) !== 0;
+
+/** Removing the witness and pruning are options of otherwise harmless operations. @param {string} id @param {Values} values */
+export const isDestructive = (id, values) => DESTRUCTIVE.test(id) || Boolean(values.none || values.prune);
 
 /** @param {string} id @param {Values} values @param {AbortSignal} [signal] */
 export async function sendRequest(id, values, signal) {

@@ -49,6 +49,17 @@ export function useQuery(id, values = {}, { pollMs, isCostly, delayMs } = {}) {
     return /** @type {Query<any>} */ (result.key === key ? result : {});
 }
 
+/**
+ * Any change answers with its plan instead of its result if it is asked to.
+ * @param {string} id
+ * @param {Values | null} values
+ * @param {Parameters<typeof useQuery>[2]} [options]
+ */
+export const usePlan = (id, values, options) =>
+    /** @type {Query<PlanView>} */ (
+        useQuery(/** @type {keyof Results} */ (id), values && { ...values, plan: true }, options)
+    );
+
 /** @param {string} id @param {Values} values @param {AbortSignal} signal @returns {Promise<Query<any>>} */
 async function load(id, values, signal) {
     const local = (cluster.quorum?.quorum === false && !values.plan) || undefined;

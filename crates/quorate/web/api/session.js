@@ -6,6 +6,7 @@
 /** Only over HTTPS can nobody else serve a page that reads what this one has stored. */
 export const IS_HTTPS = location.protocol === 'https:';
 const STORAGE_KEY = 'quorate-session';
+const LOGOUT_TIMEOUT_MS = 2_000;
 
 /** @type {{ name: string, key: CryptoKey } | null} */
 let session = null;
@@ -49,7 +50,17 @@ async function adopt({ name, key }) {
     incarnation = '';
 }
 
-export function logOut() {
+/** Ends the login in the cluster too, so that a copy of the key is useless. The key is deleted in any case. */
+export async function logOut() {
+    try {
+        await signedFetch('POST', '/logout', '', AbortSignal.timeout(LOGOUT_TIMEOUT_MS));
+    } catch (error) {
+        console.warn(error);
+    }
+    forgetSession();
+}
+
+export function forgetSession() {
     session = null;
     if (IS_HTTPS) localStorage.removeItem(STORAGE_KEY);
 }

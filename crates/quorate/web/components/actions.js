@@ -1,10 +1,10 @@
 // Buttons that change something. One that the user has no right to, or that cannot work now, is left out.
 
-import { isPermitted } from '../api/operations.js';
+import { isDestructive, isPermitted } from '../api/operations.js';
 import { cluster, outage } from '../state.js';
 import { h } from '../vendor/preact.js';
 import { openChange } from './change-dialog.js';
-import { button } from './elements.js';
+import { button, destructive } from './elements.js';
 
 /**
  * @param {string} text
@@ -15,7 +15,8 @@ import { button } from './elements.js';
 export function action(text, operation, fixed = {}, options = {}) {
     if (!isPermitted(operation) || !cluster.quorum?.quorum || outage) return null;
     const title = options.title ?? [text, ...Object.values(fixed).slice(0, 1)].join(': ');
-    return button(`${text} …`, () => openChange({ operation, fixed, ...options, title }), { 'aria-label': title });
+    const attributes = isDestructive(operation, fixed) ? destructive(title) : { 'aria-label': title };
+    return button(`${text} …`, () => openChange({ operation, fixed, ...options, title }), attributes);
 }
 
 /** @param {string} kind @param {string} name @param {boolean} [isOn] */

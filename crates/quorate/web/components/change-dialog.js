@@ -1,20 +1,23 @@
 // The dialog for every change: a form, the plan of what it says, the command, and a button that applies that plan.
 
-import { operations, sendRequest } from '../api/operations.js';
-import { useQuery } from '../api/query.js';
+import { isDestructive, operations, sendRequest } from '../api/operations.js';
+import { prepareToFollow } from '../api/outcome.js';
+import { usePlan } from '../api/query.js';
 import { refusalOf } from '../api/session.js';
 import { refreshQueries } from '../state.js';
-import { useEffect, useLayoutEffect, useRef, useState } from '../vendor/hooks.js';
+import { useLayoutEffect, useRef, useState } from '../vendor/hooks.js';
 import { h } from '../vendor/preact.js';
 import { actionBar } from './actions.js';
 import { button, hint } from './elements.js';
 import { FormField, labelOf, parameterOf } from './form.js';
 import { errorBox, whenLoaded } from './messages.js';
 import { planSummary } from './plan.js';
+import { newToast } from './toasts.js';
 
 /** Time after the last keystroke at which the form is planned, which also validates it. */
 const TYPING_PAUSE_MS = 300;
-const TOAST_MS = 8_000;
+/** ERROR_IO_PENDING */
+const PENDING = 997;
 /** @type {Field} */
 const REASON = { name: 'reason', type: 'string', help: 'Recorded with the change' };
 
@@ -26,7 +29,6 @@ export const openChange = change => show(change);
 
 export function ChangeDialog() {
     const [change, setChange] = useState(/** @type {Change | null} */ (null));
-    const [toast, setToast] = useState('');
     const element = useRef(/** @type {HTMLDialogElement | null} */ (null));
     show = setChange;
     useLayoutEffect(() => {
@@ -36,33 +38,16 @@ export function ChangeDialog() {
             element.current?.querySelector(':is(input, select, textarea, button):not(details *)')
         )?.focus();
     }, [change]);
-    useEffect(() => {
-        const timer = setTimeout(() => setToast(''), TOAST_MS);
-        return () => clearTimeout(timer);
-    }, [toast]);
-    const close = (message = '') => {
+    const close = () => {
         element.current?.close();
         setChange(null);
-        setToast(message);
     };
     const content = change && [
         h('h2', { id: 'change-title' }, change.title),
-        change.alternatives
-            ? chooser(change.alternatives, close)
-            : h(ChangeForm, { key: change, change, close, notify: setToast }),
+        change.alternatives ? chooser(change.alternatives, close) : h(ChangeForm, { key: change, change, close }),
     ];
-    return [
-        h(
-            'dialog',
-            {
-                'aria-labelledby': 'change-title',
-                ref: element,
-                onClose: () => element.current?.open || setChange(null),
-            },
-            content,
-        ),
-        h('p', { class: toast ? 'toast' : 'unseen', role: 'status' }, toast),
-    ];
+    const onClose = () => element.current?.open || setChange(null);
+    return h('dialog', { 'aria-labelledby': 'change-title', ref: element, onClose }, content);
 }
 
 /** @param {Change[]} changes @param {() => void} close */
@@ -91,8 +76,8 @@ function fieldsOf({ form, fixed = {}, only, primary = only ?? [], fields }, oper
     return all.toSorted((a, b) => primary.indexOf(a.name) - primary.indexOf(b.name));
 }
 
-/** @param {{ change: Change, close: (message?: string) => void, notify: (message: string) => void }} props */
-function ChangeForm({ change, close, notify }) {
+/** @param {{ change: Change, close: () => void }} props */
+function ChangeForm({ change, close }) {
     const operation = /** @type {Operation} */ (operations.get(change.operation));
     const [values, setValues] = useState(change.values ?? {});
     const [reason, setReason] = useState('');
@@ -106,34 +91,39 @@ function ChangeForm({ change, close, notify }) {
     // The plan is not refreshed behind the user's back. It is made again after a failed attempt.
     const isPlannable = missing.length === 0 && !attempt.isBusy && !attempt.notes;
     const delayMs = Object.keys(values).length === 0 || values === change.values ? 0 : TYPING_PAUSE_MS;
-    /** @type {Query<Plan>} */
-    const planned = useQuery(/** @type {any} */ (operation.id), isPlannable ? { ...request, plan: true } : null, {
-        isCostly: true,
-        delayMs,
-    });
+    const planned = usePlan(operation.id, isPlannable ? request : null, { isCostly: true, delayMs });
     const plan = planned.data;
 
     const onSubmit = async (/** @type {Event} */ event) => {
         event.preventDefault();
         if (!plan) return;
         setAttempt({ isBusy: true });
+        const notify = newToast();
         try {
             const options = {
                 if_unchanged: plan.token,
                 reason: reason || undefined,
                 no_wait: !operation.command.includes('--no-wait') || undefined,
             };
+            const follow = await prepareToFollow(change.title, operation.id, request, plan);
             const result = await (await sendRequest(operation.id, { ...request, ...options })).json();
             // A new note may have a password that is never shown again.
             const notes = result.notes?.filter((/** @type {string} */ note) => !plan.notes.includes(note)) ?? [];
-            const message = result.message ?? 'The change was applied';
-            if (!form.current) notify([message, ...notes].join('. '));
-            else if (notes.length > 0) setAttempt({ notes });
-            else close(message);
+            // An operation that creates an object answers with that object, even while it is starting.
+            const isPending = result.code === PENDING || Boolean(result.state?.endsWith('Pending'));
+            const message = result.message ?? (isPending ? `Starting ${result.name}` : 'The change was applied');
+            const unseen = form.current ? [] : notes;
+            notify([message, ...unseen].join('. '), isPending ? 'busy' : 'good');
+            if (isPending)
+                follow().then(({ text, isFailure }) =>
+                    notify([text, ...unseen].join('. '), isFailure ? 'bad' : 'good'),
+                );
+            if (form.current && notes.length > 0) setAttempt({ notes });
+            else if (form.current) close();
             change.onApplied?.(request);
         } catch (error) {
             if (form.current) setAttempt({ error: refusalOf(error) });
-            else notify(`${change.title} has failed: ${refusalOf(error).message}`);
+            else notify(`${change.title} has failed: ${refusalOf(error).message}`, 'bad');
         }
         refreshQueries();
     };
@@ -149,6 +139,7 @@ function ChangeForm({ change, close, notify }) {
     const isPrimary = (/** @type {Field} */ it) =>
         it.isRequired || change.form || change.only || change.primary?.includes(it.name);
     const others = fields.filter(field => !isPrimary(field));
+    const isDanger = isDestructive(operation.id, request);
     const waitsFor = attempt.isBusy
         ? 'Applying …'
         : missing.length > 0 && `The plan needs: ${missing.map(labelOf).join(', ')}`;
@@ -171,13 +162,24 @@ function ChangeForm({ change, close, notify }) {
             waitsFor ? hint(waitsFor) : whenLoaded(planned, planWithCommand),
         ),
         actionBar(
-            h('button', { type: 'submit', class: 'primary', 'aria-disabled': !plan }, 'Apply'),
+            isDanger && h('strong', { id: 'change-danger', class: 'bad' }, 'This change is destructive.'),
+            h(
+                'button',
+                {
+                    key: 'apply',
+                    type: 'submit',
+                    class: isDanger ? 'primary danger' : 'primary',
+                    'aria-disabled': !plan,
+                    'aria-describedby': isDanger ? 'change-danger' : undefined,
+                },
+                'Apply',
+            ),
             button('Cancel', () => close()),
         ),
     );
 }
 
-/** @param {Plan} plan */
+/** @param {PlanView} plan */
 const planWithCommand = plan => [
     planSummary(plan),
     h('pre', null, plan.command?.replace(` --if-unchanged ${plan.token}`, '')),

@@ -9,10 +9,10 @@ const HEIGHT = 62;
 const GAP_X = 44;
 const GAP_Y = 14;
 
-/** The names in an expression such as `[Disk] and ([Address 1] or [Address 2])`. @param {Resource} resource */
+/** The names in an expression such as `[Disk] and ([Address 1] or [Address 2])`. @param {ResourceView} resource */
 const providers = ({ dependencies }) => [...(dependencies ?? '').matchAll(/\[([^\]]*)\]/g)].map(([, name]) => name);
 
-/** @param {Resource[]} resources */
+/** @param {ResourceView[]} resources */
 export function dependencyGraph(resources) {
     if (resources.length === 0) return h('p', { class: 'none' }, 'This group has no resources.');
     const places = place(resources);
@@ -46,7 +46,7 @@ export function dependencyGraph(resources) {
     );
 }
 
-/** @param {Resource} resource @param {{ x: number, y: number } | undefined} at */
+/** @param {ResourceView} resource @param {{ x: number, y: number } | undefined} at */
 function box(resource, at) {
     const { name, type, state: now, dependencies, status_text: said, maintenance } = resource;
     return h(
@@ -64,12 +64,12 @@ function box(resource, at) {
     );
 }
 
-/** Places each resource to the right of its dependencies. @param {Resource[]} resources */
+/** Places each resource to the right of its dependencies. @param {ResourceView[]} resources */
 function place(resources) {
     const byName = new Map(resources.map(resource => [resource.name, resource]));
     /** @type {Map<string, number>} */
     const steps = new Map();
-    const step = (/** @type {Resource} */ resource) => {
+    const step = (/** @type {ResourceView} */ resource) => {
         const known = steps.get(resource.name);
         if (known !== undefined) return known;
         // The cluster refuses dependency cycles, but this entry would end the recursion even if there were one.

@@ -6,6 +6,12 @@ import { h } from '../vendor/preact.js';
 export const button = (text, onClick, attributes = {}) =>
     h('button', { key: text, type: 'button', onClick, ...attributes }, text);
 
+/** The attributes of a destructive button. Its name says what its colour does. @param {string} label */
+export const destructive = (label, classes = '') => ({
+    class: `${classes} danger`.trim(),
+    'aria-label': `${label} (destructive)`,
+});
+
 /** @param {Content} text */
 export const hint = text => h('p', { class: 'quiet' }, text);
 

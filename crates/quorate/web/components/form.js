@@ -10,6 +10,12 @@ const SECRET_NAMES = /^(secret$|aws_secret|azure_)/;
 
 /** @typedef {{ field: Field, value: any, onChange: (value: any) => void }} Props */
 
+/** Binary values, such as the health faults and the access list, are internal. @param {PropertyView} property */
+export const isBinary = ({ syntax }) => syntax === 'BINARY' || syntax === 'SECURITY_DESCRIPTOR';
+
+/** @param {PropertyView} property */
+export const isEditable = property => !property.read_only && !isBinary(property);
+
 /** Returns the parameter for a request, or undefined for an empty field. @param {Field} field @param {any} value */
 export function parameterOf({ type, mayBeEmpty }, value) {
     const given = Array.isArray(value) ? value.filter(item => item.trim()) : value;
@@ -33,7 +39,7 @@ export function FormField(props) {
         field.resourceType ? { resource_type: field.resourceType, private: true } : null,
         { isCostly: true },
     );
-    const known = properties.data?.filter(it => !it.read_only) ?? [];
+    const known = properties.data?.filter(isEditable) ?? [];
     const typed = String([value ?? ''].flat().at(-1)).toLowerCase();
     const all = suggestionsFor(field);
     const suggested =

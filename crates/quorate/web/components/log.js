@@ -18,7 +18,7 @@ const BATCH_MS = 100;
 
 /** @param {{ resource: string }} props */
 export function ResourceLog({ resource }) {
-    const [log, setLog] = useState(/** @type {Query<LogLine[]>} */ ({}));
+    const [log, setLog] = useState(/** @type {Query<LogItem[]>} */ ({}));
     const element = useRef(/** @type {HTMLElement | null} */ (null));
     const isAtEnd = useRef(true);
     const isConnected = !outage;
@@ -47,7 +47,7 @@ export function ResourceLog({ resource }) {
     );
 }
 
-/** @param {LogLine} it */
+/** @param {LogItem} it */
 const line = it =>
     h(
         'div',
@@ -57,11 +57,11 @@ const line = it =>
         it.text ?? it.warning ?? it.error?.message,
     );
 
-/** @param {string} resource @param {(log: Query<LogLine[]>) => void} onChange @param {AbortSignal} signal */
+/** @param {string} resource @param {(log: Query<LogItem[]>) => void} onChange @param {AbortSignal} signal */
 async function follow(resource, onChange, signal) {
     while (!signal.aborted) {
         try {
-            /** @type {LogLine[]} */
+            /** @type {LogItem[]} */
             let data = [];
             for await (const batch of readBatches(
                 await sendRequest('resource-log', { resource, follow: true, lines: INITIAL_LINES }, signal),

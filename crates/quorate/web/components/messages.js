@@ -1,12 +1,12 @@
 // Renders what the cluster says: refusals, suggested commands, rules and events.
 
-import { isPermitted, parseCommand } from '../api/operations.js';
+import { isDestructive, isPermitted, parseCommand } from '../api/operations.js';
 import { timestamp } from '../format.js';
 import { panelLink, panelUrl } from '../router.js';
 import { outage } from '../state.js';
 import { h } from '../vendor/preact.js';
 import { openChange } from './change-dialog.js';
-import { button, hint } from './elements.js';
+import { button, destructive, hint } from './elements.js';
 import { phaseBar } from './timeline.js';
 
 /** A suggested command, as a button or a link if the console can do the same. @param {string | null} line */
@@ -22,7 +22,8 @@ export function suggestion(line) {
             `Log of ${values.resource}`,
         );
     const change = { title: operation.summary, operation: operation.id, values, primary: Object.keys(values) };
-    return operation.method === 'GET' ? code : button(`${line} …`, () => openChange(change), { class: 'next' });
+    const attributes = isDestructive(operation.id, values) ? destructive(line, 'next') : { class: 'next' };
+    return operation.method === 'GET' ? code : button(`${line} …`, () => openChange(change), attributes);
 }
 
 /** @param {Refusal} refusal */
@@ -55,10 +56,10 @@ export const ruleLink = rule =>
 export const requester = ({ account, machine, reason }) =>
     [account && `by ${account} on ${machine}`, reason && `“${reason}”`].filter(Boolean).join(': ');
 
-/** @param {ClusterEvent[]} events */
+/** @param {EventView[]} events */
 export const eventList = events => h('ol', { class: 'events' }, events.map(eventItem));
 
-/** @param {ClusterEvent} event */
+/** @param {EventView} event */
 function eventItem(event) {
     const details = [requester(event), ...event.refused.map(({ node, reason }) => `not ${node}: ${reason}`)];
     return h(

@@ -14,7 +14,7 @@ export function nodeMap() {
     const byOwner = Map.groupBy(cluster.complete ? cluster.groups.values() : [], group => group.owner);
     const isCompact = cluster.nodes.size > CARDS_MAX;
     const most = Math.max(1, ...[...byOwner.values()].map(groups => groups.length));
-    const item = (/** @type {ClusterNode} */ node) => {
+    const item = (/** @type {NodeRow} */ node) => {
         const groups = byOwner.get(node.name) ?? [];
         return h(
             'li',
@@ -25,19 +25,19 @@ export function nodeMap() {
     return h('ul', { class: isCompact ? 'node-map compact' : 'node-map' }, [...cluster.nodes.values()].map(item));
 }
 
-/** @param {ClusterNode} node */
+/** @param {NodeRow} node */
 function votesOf({ name, is_voter: isVoter, is_leader: isLeader }) {
     const votes = cluster.quorum?.second_vote === name ? '2 votes' : '1 vote';
     return isVoter ? `${isLeader ? 'leader, ' : ''}${votes}` : 'no vote';
 }
 
-/** @param {ClusterNode} node @param {Group[]} groups */
+/** @param {NodeRow} node @param {GroupRow[]} groups */
 function card(node, groups) {
-    const rank = (/** @type {Group} */ group) => (group.problem ? 0 : group.core ? 2 : 1);
+    const rank = (/** @type {GroupRow} */ group) => (group.problem ? 0 : group.core ? 2 : 1);
     const visible = groups
         .filter(group => !group.core || group.resources.length > 0)
         .toSorted((a, b) => rank(a) - rank(b) || byName(a, b));
-    const chip = (/** @type {Group} */ group) =>
+    const chip = (/** @type {GroupRow} */ group) =>
         h('li', { key: group.id }, panelLink('group', group.name, group.id), workloadBadge(group.state));
     return [
         h(
@@ -53,7 +53,7 @@ function card(node, groups) {
     ];
 }
 
-/** @param {ClusterNode} node @param {Group[]} groups @param {number} most */
+/** @param {NodeRow} node @param {GroupRow[]} groups @param {number} most */
 function tile(node, groups, most) {
     const byTone = Map.groupBy(groups, group => (group.problem ? 'bad' : isQuorumLost() ? 'off' : tone(group.state)));
     const failed = byTone.get('bad')?.length;
@@ -78,7 +78,7 @@ function tile(node, groups, most) {
     );
 }
 
-/** One box for each voter. @param {Quorum} quorum */
+/** One box for each voter. @param {QuorumView} quorum */
 export function voteBar({
     votes,
     votes_needed: needed,

@@ -8,18 +8,18 @@ const ROWS_MAX = 200;
 /** @type {Record<string, string>} */
 const VERBS = { made: 'New', changed: 'Change to', deleted: 'Deletion of' };
 
-/** @param {Plan} plan */
+/** @param {PlanView} plan */
 export const planSummary = plan => [
     plan.notes.map(note => h('p', { class: 'note' }, note)),
     changeList(plan.changes),
     effects(plan),
 ];
 
-/** @param {Plan} plan */
+/** @param {PlanView} plan */
 function effects({ groups, notes, quorum_lost: isQuorumLost, duration_ms: durationMs, at_rest: isAtRest }) {
     if (groups.length === 0 && !isQuorumLost)
         return notes.length === 0 && h('p', null, 'No group moves, stops or starts.');
-    const isStopped = (/** @type {PlannedGroup} */ it) =>
+    const isStopped = (/** @type {PlannedGroupView} */ it) =>
         ['stops', 'goes', 'deleted'].includes(it.effect) && it.state_before !== 'Offline';
     const stopped = groups.filter(isStopped);
     return [
@@ -48,10 +48,10 @@ function effects({ groups, notes, quorum_lost: isQuorumLost, duration_ms: durati
 /** @param {unknown[]} rows */
 const remainder = rows => rows.length > ROWS_MAX && hint(`and ${rows.length - ROWS_MAX} more`);
 
-/** @param {ChangedObject[]} objects */
+/** @param {ChangedObjectView[]} objects */
 export function changeList(objects) {
     const shown = (/** @type {unknown} */ value) => valueText(value) || 'none';
-    const item = (/** @type {ChangedObject} */ { kind, name, fate, values }) =>
+    const item = (/** @type {ChangedObjectView} */ { kind, name, fate, values }) =>
         h(
             'li',
             { class: fate },

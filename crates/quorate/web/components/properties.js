@@ -6,22 +6,30 @@ import { useState } from '../vendor/hooks.js';
 import { h } from '../vendor/preact.js';
 import { action, actionBar } from './actions.js';
 import { section } from './elements.js';
+import { isBinary, isEditable } from './form.js';
 import { whenLoaded } from './messages.js';
 
 /** What the cluster shows in place of a password. */
 const MASK = '(secret)';
 
-/** What somebody has set comes first, and what nobody can set last. @param {Property} property */
-const rank = property => (property.read_only ? 2 : Number(property.is_default));
+/** What somebody has set comes first, and what nobody can set last. @param {PropertyView} property */
+const rank = property => (isEditable(property) ? Number(property.is_default) : 2);
+
+/** @param {PropertyView} property */
+const shownValue = property => (isBinary(property) ? '(binary)' : valueText(property.value));
 
 /** @param {{ kind: string, object: Values }} props `object` has the parameter that names it */
 export function Properties({ kind, object }) {
     const [filter, setFilter] = useState('');
     const id = /** @type {'group-properties'} */ (`${kind}-properties`);
     const [specific, common] = [useQuery(id, { ...object, private: true }), useQuery(id, object)];
-    const matches = (/** @type {Property} */ it) =>
-        `${it.name} ${it.meaning} ${valueText(it.value)}`.toLowerCase().includes(filter.toLowerCase());
-    const list = (/** @type {string} */ title, /** @type {Query<Property[]>} */ query, /** @type {Values} */ fixed) =>
+    const matches = (/** @type {PropertyView} */ it) =>
+        `${it.name} ${it.meaning} ${shownValue(it)}`.toLowerCase().includes(filter.toLowerCase());
+    const list = (
+        /** @type {string} */ title,
+        /** @type {Query<PropertyView[]>} */ query,
+        /** @type {Values} */ fixed,
+    ) =>
         whenLoaded(
             query,
             all =>
@@ -49,10 +57,10 @@ export function Properties({ kind, object }) {
     ];
 }
 
-/** @param {string} kind @param {Values} fixed @param {Property} property */
+/** @param {string} kind @param {Values} fixed @param {PropertyView} property */
 function row(kind, fixed, property) {
-    const { name, value, unit, meaning, is_default: isDefault, read_only: isReadOnly } = property;
-    const text = valueText(value);
+    const { name, unit, meaning, is_default: isDefault } = property;
+    const text = shownValue(property);
     const shown = namedValues(property)[text] ?? (text && [text, unit].filter(Boolean).join(' '));
     return h(
         'li',
@@ -60,8 +68,8 @@ function row(kind, fixed, property) {
         h('span', null, name),
         h('code', { class: isDefault ? 'quiet' : 'changed' }, shown),
         actionBar(
-            !isReadOnly && editProperty(kind, fixed, property),
-            !isReadOnly &&
+            isEditable(property) && editProperty(kind, fixed, property),
+            isEditable(property) &&
                 !isDefault &&
                 action(
                     'Reset',
@@ -74,11 +82,11 @@ function row(kind, fixed, property) {
     );
 }
 
-/** The values that a range such as `0 (prevent) or 1 (allow)` names. @param {Property} property */
+/** The values that a range such as `0 (prevent) or 1 (allow)` names. @param {PropertyView} property */
 const namedValues = ({ range }) =>
     Object.fromEntries([...(range ?? '').matchAll(/(\w+) \([^)]*\)/g)].map(([text, value]) => [value, text]));
 
-/** @param {string} kind @param {Values} fixed @param {Property} property @param {string[]} [suggestions] */
+/** @param {string} kind @param {Values} fixed @param {PropertyView} property @param {string[]} [suggestions] */
 export function editProperty(kind, fixed, property, suggestions) {
     const { name, syntax, value, range, unit, meaning } = property;
     const choiceLabels = namedValues(property);

@@ -25,14 +25,14 @@ const percent = fraction => `${(100 * fraction).toFixed(2)}%`;
 /** @param {string} node */
 export const nodeColour = node => ({ '--hue': String(NODE_HUES[(findNode(node)?.id ?? 0) % NODE_HUES.length]) });
 
-/** @param {Period[]} periods @param {number} [spanMs] by default, since the oldest start */
+/** @param {PeriodView[]} periods @param {number} [spanMs] by default, since the oldest start */
 export function timelineChart(periods, spanMs) {
     const starts = periods.flatMap(({ start }) => (start ? Date.parse(start) : []));
     // The browser's clock may be behind that of the cluster.
     const now = Math.max(Date.now(), ...starts);
     const span = spanMs ?? Math.max(SPAN_MIN_MS, 1.05 * (now - Math.min(now, ...starts)));
     const position = (/** @type {string} */ time) => Math.max(0, Math.min(1, 1 - (now - Date.parse(time)) / span));
-    const bar = (/** @type {Period} */ { node, start, end, cause }) => {
+    const bar = (/** @type {PeriodView} */ { node, start, end, cause }) => {
         const [from, to] = [start ? position(start) : 0, end ? position(end) : 1];
         const style = { right: percent(1 - to), width: percent(to - from), ...nodeColour(node) };
         const times = h(
@@ -53,12 +53,12 @@ export function timelineChart(periods, spanMs) {
         : h('div', { class: 'timeline' }, rows, h('div', { class: 'axis quiet' }, ticks, h('span', null, 'now')));
 }
 
-/** The latest moves, each with its cause and phases. @param {Period[]} periods @param {number} limit */
+/** The latest moves, each with its cause and phases. @param {PeriodView[]} periods @param {number} limit */
 export function failoverList(periods, limit) {
     const moves = periods
         .filter(period => period.cause)
         .toSorted((a, b) => Date.parse(b.start ?? '') - Date.parse(a.start ?? ''));
-    const item = (/** @type {Period} */ it) =>
+    const item = (/** @type {PeriodView} */ it) =>
         h('li', null, timestamp(it.start), ` ${it.cause}`, ruleLink(it.rule), phaseBar(it.phases));
     return h('ol', { class: 'failovers' }, moves.slice(0, limit).map(item));
 }

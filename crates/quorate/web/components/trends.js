@@ -13,7 +13,7 @@ const MEASURES = {
     replication_lag_bytes: { format: byteSize, worst: Math.max, worstName: 'highest' },
 };
 
-/** @param {{ measure: keyof Trends, node?: string }} props */
+/** @param {{ measure: keyof TrendsView, node?: string }} props */
 export function TrendCharts({ measure, node }) {
     const { format, worst, worstName } = MEASURES[measure];
     const query = useQuery('trends', {}, { pollMs: SAMPLE_INTERVAL_MS / 2, isCostly: true });
@@ -25,7 +25,7 @@ export function TrendCharts({ measure, node }) {
         // Each sample covers the interval before it, so a time without samples stays empty.
         const column = (/** @type {number[]} */ [time, value]) =>
             `M${x(time - 1.02 * SAMPLE_INTERVAL_MS)} 100V${(98 - (98 * value) / (top || 1)).toFixed(1)}H${x(time)}V100Z`;
-        const chart = (/** @type {Series} */ { node, resource, samples }) =>
+        const chart = (/** @type {SeriesView} */ { node, resource, samples }) =>
             h(
                 'figure',
                 { style: nodeColour(node) },

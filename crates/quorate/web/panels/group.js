@@ -1,7 +1,8 @@
 // The panel of a group.
 
 import { isPermitted } from '../api/operations.js';
-import { useQuery } from '../api/query.js';
+import { MOVE_IS_QUEUED } from '../api/outcome.js';
+import { usePlan, useQuery } from '../api/query.js';
 import { action, actionBar, maintenanceAction, moveAction } from '../components/actions.js';
 import { dependencyGraph } from '../components/dependency-graph.js';
 import { facts, listSection, section, table } from '../components/elements.js';
@@ -14,9 +15,6 @@ import { findGroup } from '../state.js';
 import { h } from '../vendor/preact.js';
 import { HistoryView } from '../views/history.js';
 import { diagnosis, ObjectEvents, panelTitle, statement, tabs } from './parts.js';
-
-/** CLUSGRP_STATUS_WAITING_IN_QUEUE_FOR_MOVE */
-const MOVE_IS_QUEUED = 0x4;
 
 /** @param {PanelProps} props */
 export function GroupPanel({ name, tab }) {
@@ -52,7 +50,7 @@ export function GroupPanel({ name, tab }) {
     ];
 }
 
-/** @param {{ group: GroupDetail, explained: Explanation, properties: Property[] }} props */
+/** @param {{ group: GroupDetailView & Standing, explained: ExplanationView, properties: PropertyView[] }} props */
 function GroupActions({ group, explained, properties }) {
     const { name, state } = group;
     const object = { group: name };
@@ -62,16 +60,14 @@ function GroupActions({ group, explained, properties }) {
     const targets = explained.nodes.flatMap(it => (it.possible && it.node && it.node !== group.owner ? it.node : []));
     // Only the plan tells whether a pending group is moving or merely starting.
     const mayBeMoving = state === 'Pending' || (group.status_information & MOVE_IS_QUEUED) !== 0;
-    const cancellation = useQuery(
-        'group-cancel',
-        mayBeMoving && isPermitted('group-cancel') ? { ...object, plan: true } : null,
-    );
+    const cancellation = usePlan('group-cancel', mayBeMoving && isPermitted('group-cancel') ? object : null);
     return actionBar(
         isMovable && !isPinned && state !== 'Pending' && moveAction('group', name, targets),
         hasResources &&
             ['Offline', 'Failed', 'PartialOnline'].includes(state) &&
             action('Bring online', 'group-online', object),
         (state !== 'Offline' || group.persistent_state === 1) && action('Take offline', 'group-offline', object),
+        state === 'Online' && hasResources && action('Restart', 'group-restart', object),
         cancellation.data && action('Cancel the move', 'group-cancel', object),
         hasResources && maintenanceAction('group', name, group.maintenance),
         isMovable && (isPinned ? action('Unpin', 'group-unpin', object) : action('Pin', 'group-pin', object)),
@@ -86,7 +82,7 @@ function GroupActions({ group, explained, properties }) {
     );
 }
 
-/** @param {{ group: GroupDetail, explained: Query<Explanation> }} props */
+/** @param {{ group: GroupDetailView, explained: Query<ExplanationView> }} props */
 function GroupSummary({ group, explained }) {
     const periods = useQuery('timeline', { group: group.id }, { pollMs: 5_000 });
     const types = useQuery('resource-type-list', isPermitted('resource-create') ? {} : null, { isCostly: true });
@@ -113,7 +109,7 @@ function GroupSummary({ group, explained }) {
     ];
 }
 
-/** @param {{ group: GroupDetail, explained: Query<Explanation>, properties: Property[] }} props */
+/** @param {{ group: GroupDetailView, explained: Query<ExplanationView>, properties: PropertyView[] }} props */
 function GroupPlacement({ group, explained, properties }) {
     const [checks, rules] = [useQuery('node-check-list'), useQuery('affinity-list')];
     const object = { group: group.name };

@@ -33,7 +33,7 @@ export function tabs(wanted, all) {
     ];
 }
 
-/** @param {Statement} it */
+/** @param {StatementView} it */
 export const statement = it => [it.text, it.in_ms ? ` (in ${duration(it.in_ms)})` : '', ruleLink(it.rule)];
 
 /** The panels already show what the commands that only read would print. @param {string} command */
@@ -45,9 +45,10 @@ function isWorthShowing(command) {
 /**
  * Why the object is not as it should be, and what helps. The summary and the events repeat the first obstacle, so only
  * that is shown here.
- * @param {Explanation} explained
+ * @param {ExplanationView} explained
+ * @param {boolean} [hasProblem] whatever the state, such as an online task whose last run has failed
  */
-export function diagnosis({ state, summary, obstacles, ahead, next }) {
+export function diagnosis({ state, summary, obstacles, ahead, next }, hasProblem) {
     const sentences = (/** @type {string} */ text) => text.split(/(?<=\.) (?=[A-Z])/);
     const [first, ...others] = obstacles;
     // The first sentence of a summary only gives the state.
@@ -55,7 +56,13 @@ export function diagnosis({ state, summary, obstacles, ahead, next }) {
     const details = [...(rest.length > 0 ? [rest.join(' ')] : []), ...[...others, ...ahead].map(statement)];
     const commands = new Set([...obstacles, ...ahead].flatMap(it => it.next ?? []).concat(next));
     return [
-        cause && h('p', { class: 'cause', 'data-tone': tone(state ?? '') }, cause, ruleLink(first?.rule)),
+        cause &&
+            h(
+                'p',
+                { class: 'cause', 'data-tone': hasProblem ? 'bad' : tone(state ?? '') },
+                cause,
+                ruleLink(first?.rule),
+            ),
         details.length > 0 &&
             h(
                 'details',
@@ -71,11 +78,11 @@ export function diagnosis({ state, summary, obstacles, ahead, next }) {
     ];
 }
 
-/** @param {{ object: string, explained: Query<Explanation> }} props `object` is KIND:NAME */
+/** @param {{ object: string, explained: Query<ExplanationView> }} props `object` is KIND:NAME */
 export function ObjectEvents({ object, explained }) {
     const events = useQuery('events', { object });
     const { chain = [], not_recorded: gaps = [] } = explained.data ?? {};
-    const isOther = (/** @type {ClusterEvent} */ event) => chain.every(it => it.sequence !== event.sequence);
+    const isOther = (/** @type {EventView} */ event) => chain.every(it => it.sequence !== event.sequence);
     return [
         chain.length > 0 && section('What led to this', eventList(chain)),
         gaps.map(hint),

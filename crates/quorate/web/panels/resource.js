@@ -32,7 +32,12 @@ export function ResourcePanel({ name, tab }) {
         whenLoaded(shown, resource => [
             resourceActions(resource),
             tabs(tab, {
-                summary: () => [whenLoaded(explained, diagnosis), settings(resource)],
+                summary: () => [
+                    whenLoaded(explained, it =>
+                        diagnosis(it, resource.state === 'Online' && resource.status_code !== 0),
+                    ),
+                    settings(resource),
+                ],
                 properties: () => h(Properties, { kind: 'resource', object: { resource: resource.name } }),
                 log: isPermitted('resource-log') && (() => h(ResourceLog, { resource: resource.id })),
                 events: () => h(ObjectEvents, { object: `resource:${resource.id}`, explained }),
@@ -42,7 +47,7 @@ export function ResourcePanel({ name, tab }) {
     ];
 }
 
-/** @param {Resource} resource */
+/** @param {ResourceDetailView} resource */
 function resourceActions({ id, name, type, state, maintenance, core, group_id: group }) {
     const object = { resource: name };
     const [isOnline, isStopped] = [state === 'Online', state === 'Offline' || state === 'Failed'];
@@ -60,7 +65,7 @@ function resourceActions({ id, name, type, state, maintenance, core, group_id: g
     );
 }
 
-/** @param {Resource} resource */
+/** @param {ResourceDetailView} resource */
 function settings({ name, type, group, group_id: groupId, core, dependencies, possible_owners: owners, usage }) {
     const object = { resource: name };
     const siblings = findGroup(groupId)?.resources.filter(it => it !== name) ?? [];

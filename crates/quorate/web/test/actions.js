@@ -3,7 +3,7 @@
 
 import { writeFileSync } from 'node:fs';
 import { checkAccess, quorate, until } from './browser.js';
-import { apply, fill, openObject, press, readPlan } from './keyboard.js';
+import { apply, fill, openObject, outcome, press, readPlan } from './keyboard.js';
 
 /** The directory of the flag files that the resources below wait for. */
 const FOLDER = String(process.env.QUORATE_CLUSTER);
@@ -18,6 +18,7 @@ const MAY_BE_ENDED = `${FOLDER}/may-be-ended`;
  * @property {RegExp} plan
  * @property {(now: any, before: any) => unknown} done
  * @property {Record<string, string>} [entries] of the form
+ * @property {RegExp} [says] the message at its end
  * @property {() => void} [first] sets up the precondition
  * @property {() => void} [after] runs after the change was requested
  */
@@ -37,10 +38,11 @@ const TASKS = [
         [
             {
                 button: 'Move',
+                says: /Shop is online on n\d/,
                 plan: /1 group would change/,
                 done: (now, before) => isOnline(now) && now.owner !== before.owner,
             },
-            { button: 'Take offline', plan: /1 would stop/, done: isOffline },
+            { button: 'Take offline', says: /Shop is offline/, plan: /1 would stop/, done: isOffline },
             { button: 'Bring online', plan: /1 group would change/, done: isOnline },
             { button: 'Begin maintenance', plan: /No group/, done: isMaintained },
             { button: 'End maintenance', plan: /No group/, done: () => !isMaintained() },
@@ -53,6 +55,7 @@ const TASKS = [
         [
             {
                 button: 'Restart',
+                says: /Shop Server is online/,
                 plan: /1 group would change/,
                 done: (now, before) => isOnline(now) && now.attempt > before.attempt,
             },
@@ -86,6 +89,7 @@ const TASKS = [
             { button: 'Resume', plan: /No group/, done: now => now.state === 'Up' },
             {
                 button: 'Drain',
+                says: /n3 is paused and drained/,
                 first: () => quorate('group', 'move', 'Shop', 'n3'),
                 plan: /would change/,
                 done: now => now.drain_status === 2 && isOnline(quorate('group', 'show', 'Shop')),
@@ -151,7 +155,7 @@ export function makeGroups() {
 export async function everyAction(page) {
     for (const [path, actions] of TASKS) {
         await openObject(page, path);
-        for (const { button, plan, done, entries = {}, first, after } of actions) {
+        for (const { button, says, plan, done, entries = {}, first, after } of actions) {
             first?.();
             const before = look(path);
             await press(page, button);
@@ -160,6 +164,7 @@ export async function everyAction(page) {
             const command = await apply(page, plan);
             after?.();
             await until(`${command} is done`, () => done(look(path), before));
+            if (says) await outcome(page, 'good', says);
         }
     }
 }

@@ -4,7 +4,7 @@ import assert from 'node:assert/strict';
 import { execFileSync } from 'node:child_process';
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { checkAccess, open, picture, quorate } from './browser.js';
-import { activate, apply, change, fill, navigate, openObject, press, readPlan, tabTo } from './keyboard.js';
+import { activate, apply, change, fill, navigate, openObject, outcome, press, readPlan, tabTo } from './keyboard.js';
 
 const FOLDER = String(process.env.QUORATE_CLUSTER);
 const MARKUP = '<img src=x onerror=alert(1)>';
@@ -21,10 +21,12 @@ await failOver();
 await editAndUndo();
 await readLog();
 await explainFailure();
+await runTasks();
 await placeGroups();
 await setUpAlert();
 await updateCluster();
 await planEveryKindOfRole();
+await logOut();
 await loseAccess();
 // The browser logs each refusal of the cluster.
 assert.deepEqual(
@@ -64,6 +66,7 @@ async function createRoles() {
         await apply(page, '--owner n2'),
         `quorate role create application Shop --owner n2 --command 'tail -F shop.log' --directory ${FOLDER}`,
     );
+    await outcome(page, 'good', 'Shop is online on n2');
     await panel.getByText('Online on n2').waitFor();
     for (const name of ['Wiki', 'Mail', 'Queue'])
         quorate(
@@ -171,7 +174,31 @@ async function explainFailure() {
     await checkPage('a failed group');
     await activate(panel.getByRole('link', { name: 'policies 5.1' }));
     await panel.locator('.cause', { hasText: 'RestartAction' }).waitFor();
-    await change(page, ['Back', 'Delete'], {}, 'Deletion of resource Bad');
+    await change(page, ['Back', 'Bring online'], {}, 'quorate group online Bad');
+    await outcome(page, 'bad', /Bad did not start.*no licence/);
+    await change(page, ['Delete: Bad \\(destructive\\)'], {}, 'Deletion of resource Bad');
+}
+
+async function runTasks() {
+    await navigate(page, 'Views', 'Tasks');
+    const entries = { Name: 'report', Schedule: '@yearly', Command: 'echo no paper >&2; exit 3' };
+    await change(page, ['Schedule a task'], entries, 'New resource report');
+    await change(page, ['Run now: report'], {}, 'runs now');
+    await outcome(page, 'bad', /Task report on n\d ended with exit status 3: no paper/);
+    const row = main.getByRole('row', { name: /^report @yearly/ });
+    await row.getByText(/Failed .* on n\d: .*no paper/).waitFor();
+    await activate(row.getByRole('link'));
+    await panel.locator('.cause[data-tone=bad]', { hasText: 'no paper' }).waitFor();
+    assert.equal(await row.locator('.good').count(), 0);
+    await checkPage('a failed task');
+    await navigate(page, 'Views', 'Tasks');
+    await panel.waitFor({ state: 'hidden' });
+    await change(page, ['Edit: report'], { Command: 'true' }, '--command true');
+    await row.getByText('true', { exact: true }).waitFor();
+    await change(page, ['Run now: report'], {}, 'runs now');
+    await outcome(page, 'good', /Task report on n\d succeeded/);
+    await change(page, ['Delete: report'], {}, 'Deletion of resource report');
+    await main.getByText('No tasks').waitFor();
 }
 
 async function placeGroups() {
@@ -221,6 +248,23 @@ async function updateCluster() {
     await checkPage('a rolling update');
     writeFileSync(`${FOLDER}/updated`, '');
     await main.getByText('3 of 3 nodes updated').waitFor();
+    await press(page, 'Start an update');
+    await activate(page.getByText('More options'));
+    await change(page, [], { Command: 'echo no mirror; exit 1', Retries: '0', 'Settle time': '0' }, '--retries 0');
+    await main
+        .getByRole('alert')
+        .getByText(/no mirror.*output/)
+        .waitFor();
+    await main.getByText(/0 of 3 nodes updated; not updated: n\d/).waitFor();
+    // The failure is a health fault, which is stored in a binary property.
+    for (const name of ['ClusterHealth', 'Security Descriptor']) {
+        const property = main.getByRole('listitem').filter({ has: page.getByText(name, { exact: true }) });
+        await property.getByText('(binary)').waitFor();
+        assert.equal(await property.getByRole('button').count(), 0, name);
+    }
+    await change(page, ['Acknowledge'], {}, 'update --cancel');
+    await main.getByRole('button', { name: 'Acknowledge' }).waitFor({ state: 'hidden' });
+    for (const { name, state } of quorate('node', 'list')) if (state === 'Paused') quorate('node', 'resume', name);
 }
 
 async function planEveryKindOfRole() {
@@ -243,9 +287,26 @@ async function planEveryKindOfRole() {
     }
 }
 
+/** A logout makes a copy of the key useless, and deletes the key even if the service does not answer. */
+async function logOut() {
+    const storedKey = () => page.evaluate(() => localStorage.getItem('quorate-session'));
+    const leave = async () => {
+        await Promise.all([page.waitForEvent('load'), press(page, 'Log out')]);
+        assert.equal(await storedKey(), null);
+    };
+    const copy = String(await storedKey());
+    await leave();
+    await page.evaluate(copy => localStorage.setItem('quorate-session', copy), copy);
+    await page.reload();
+    await page.getByText('Your session is no longer valid').waitFor();
+    await tabTo(page.getByLabel('paste'));
+    await page.keyboard.type(`${quorate('access', 'token', 'visitor', 'read').bearer}\n`);
+    await page.route('**/logout', () => {});
+    await leave();
+}
+
 /** A reader gets no buttons, gets them with the right, and is logged out when the token is revoked. */
 async function loseAccess() {
-    await press(page, 'Log out');
     await tabTo(page.getByLabel('paste'));
     await checkPage('the login');
     await page.keyboard.type(`${quorate('access', 'token', 'guest', 'read').bearer}\n`);
@@ -257,7 +318,7 @@ async function loseAccess() {
     await panel.getByRole('button', { name: /^Take offline/ }).waitFor();
     // Depending on where the group has failed over to, a move to its preferred owner is suggested as well.
     const offered = (await actions()).filter(text => !text.startsWith('quorate group move'));
-    assert.deepEqual(offered, ['Move …', 'Take offline …']);
+    assert.deepEqual(offered, ['Move …', 'Take offline …', 'Restart …']);
     // Only a request that the revocation overtakes may be forbidden.
     assert.doesNotMatch(complaints.join('\n'), /status of 403/);
     quorate('access', 'remove', 'key:guest');

@@ -67,6 +67,13 @@ export async function apply(page, text) {
     return command;
 }
 
+/** Waits until the message of an action has ended like this. @param {Page} page @param {'good' | 'bad'} tone @param {string | RegExp} text */
+export async function outcome(page, tone, text) {
+    const toast = page.locator(`.toast[data-tone=${tone}]`, { hasText: text }).last();
+    await toast.waitFor();
+    if (tone === 'bad') await activate(toast.getByRole('button', { name: 'Dismiss' }));
+}
+
 /** Opens a form, fills it in and applies it. @param {Page} page @param {string[]} buttons @param {Record<string, string>} entries @param {string | RegExp} plan */
 export async function change(page, buttons, entries, plan) {
     for (const name of buttons) await press(page, name);

@@ -57,7 +57,7 @@ export function AlertsView() {
     ];
 }
 
-/** @param {Alert} it */
+/** @param {AlertView} it */
 function alertActions(it) {
     const object = { alert: it.name };
     // The cluster shows only a part of a webhook's URL, so that field starts empty, and keeps its value.
@@ -93,7 +93,7 @@ function alertActions(it) {
     );
 }
 
-/** @param {Alert[]} alerts */
+/** @param {AlertView[]} alerts */
 const alertTable = alerts =>
     table(
         'Alerts',
@@ -111,7 +111,7 @@ const alertTable = alerts =>
         'No alerts, so nobody is told of a failover.',
     );
 
-/** @param {Delivery[]} deliveries */
+/** @param {DeliveryView[]} deliveries */
 const deliveryTable = deliveries =>
     table(
         'Deliveries',
@@ -125,7 +125,7 @@ const deliveryTable = deliveries =>
         'Nothing was sent yet.',
     );
 
-/** @param {HealthFault[]} faults */
+/** @param {HealthFaultView[]} faults */
 const faultTable = faults =>
     table(
         'Health faults',

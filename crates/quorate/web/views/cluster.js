@@ -36,7 +36,7 @@ export function ClusterView() {
     ];
 }
 
-/** @param {Quorum} quorum */
+/** @param {QuorumView} quorum */
 function quorumSection(quorum) {
     const { witness } = quorum;
     const alternatives = Object.entries(WITNESSES).map(([kind, only]) => ({
@@ -59,8 +59,10 @@ function quorumSection(quorum) {
 
 function RollingUpdate() {
     const status = useQuery('cluster-update-status', {}, { pollMs: 1_000 });
-    const isRunning = Boolean(status.data?.step);
-    const hasFailed = status.error?.name === 'ERROR_CLUSTER_UPGRADE_INCOMPLETE';
+    const error = status.data?.error;
+    const isRunning = Boolean(status.data?.step) && !error;
+    // The update stays as it is after an acknowledgement, which only clears its health fault.
+    const isReported = Boolean(error) && cluster.problems.some(it => it.kind === 'health' && it.name === error);
     const mayStart = !isRunning && nodeNames(node => !['Up', 'Paused'].includes(node.state)).length === 0;
     const content =
         status.error?.name === 'ERROR_FILE_NOT_FOUND'
@@ -77,12 +79,12 @@ function RollingUpdate() {
                 { primary: ['reboot'], fields: { command: { isRequired: true } } },
             ),
         isRunning && action('Cancel the update', 'cluster-update-cancel'),
-        hasFailed && cluster.problems.length > 0 && action('Acknowledge', 'cluster-update-cancel'),
+        isReported && action('Acknowledge', 'cluster-update-cancel'),
     );
 }
 
-/** @param {RollingUpdateStatus} update */
-function updateProgress({ done, pending, step, steps }) {
+/** @param {UpdateView} update */
+function updateProgress({ done, pending, step, steps, error }) {
     const nodes = [...done, ...pending];
     const completed = done.length * steps.length + (step ? steps.indexOf(step) : 0);
     const stepOf = (/** @type {number} */ node) => (/** @type {string} */ name, /** @type {number} */ nth) => {
@@ -90,6 +92,7 @@ function updateProgress({ done, pending, step, steps }) {
         return h('span', { class: `state step ${ahead < 0 ? 'good' : ahead === 0 ? 'busy' : 'off'}` }, name);
     };
     return [
+        error && h('p', { class: 'refused', role: 'alert' }, error),
         h(
             'p',
             { role: 'status' },
@@ -99,13 +102,14 @@ function updateProgress({ done, pending, step, steps }) {
                 'aria-label': 'Progress of the update',
             }),
             ` ${done.length} of ${counted(nodes.length, 'node')} updated`,
+            error && pending.length > 0 && `; not updated: ${pending.join(', ')}`,
             step && `; ${pending[0]} is at the step “${step}”`,
         ),
         step && facts(nodes.map((node, nth) => [node, steps.map(stepOf(nth))])),
     ];
 }
 
-/** @param {Secret[]} secrets */
+/** @param {SecretView[]} secrets */
 const secretTable = secrets =>
     table(
         'Secrets',

@@ -18,7 +18,7 @@ export function EventsView({ search }) {
     const retained = useQuery('events', limit > PAGE_SIZE ? { limit: 0 } : null, { isCostly: true });
     const oldest = cluster.events.at(-1)?.sequence ?? 0;
     const older = retained.data?.filter(it => it.sequence < oldest).toReversed() ?? [];
-    const matches = (/** @type {ClusterEvent} */ it) =>
+    const matches = (/** @type {EventView} */ it) =>
         (level === LEVELS[0] || it.level !== 'Information') &&
         `${it.text} ${it.subject_name} ${it.account}`.toLowerCase().includes(search.toLowerCase());
     const events = [...cluster.events, ...older].filter(matches);

@@ -9,7 +9,7 @@ import { groupsByName } from '../state.js';
 import { useState } from '../vendor/hooks.js';
 import { h } from '../vendor/preact.js';
 
-/** @type {Record<string, (group: Group) => boolean>} */
+/** @type {Record<string, (group: GroupRow) => boolean>} */
 const FILTERS = {
     'All states': () => true,
     'With a problem': group => Boolean(group.problem),
@@ -18,7 +18,7 @@ const FILTERS = {
     'In progress': group => group.state === 'Pending',
 };
 
-/** @type {Column<Group>[]} */
+/** @type {Column<GroupRow>[]} */
 const COLUMNS = [
     { name: 'Group', class: 'name', cell: group => group.name },
     { name: 'State', class: 'now', cell: group => workloadBadge(group.state) },
@@ -36,16 +36,15 @@ export function GroupsView() {
         actionBar(
             dropdown('State', Object.keys(FILTERS), filter, setFilter),
             action('Create an empty group', 'group-create', {}, { onApplied: ({ name }) => openPanel('group', name) }),
-            action('Schedule a task', 'task-create'),
             h('span', { class: 'quiet', role: 'status' }, `${groups.length.toLocaleString('en')} shown`),
         ),
         groupGrid(groups),
     );
 }
 
-/** @param {Group[]} groups */
+/** @param {GroupRow[]} groups */
 export const groupGrid = groups =>
-    h(/** @type {typeof Grid<Group>} */ (Grid), {
+    h(/** @type {typeof Grid<GroupRow>} */ (Grid), {
         label: 'Groups',
         columns: COLUMNS,
         rows: [...groups.filter(group => group.problem), ...groups.filter(group => !group.problem)],

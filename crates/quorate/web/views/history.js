@@ -24,7 +24,7 @@ export function HistoryView({ name }) {
     ]);
 }
 
-/** @param {RecordedChange} change */
+/** @param {ChangeView} change */
 const entry = change =>
     h(
         'li',

@@ -7,11 +7,11 @@ import { cluster, groupsByName } from '../state.js';
 import { h } from '../vendor/preact.js';
 
 export function NodesView() {
-    /** @type {Map<string | null, Group[]>} */
+    /** @type {Map<string | null, GroupRow[]>} */
     const own = Map.groupBy(groupsByName(), group => group.owner);
-    const count = (/** @type {ClusterNode} */ { name }, /** @type {(group: Group) => boolean} */ which) =>
+    const count = (/** @type {NodeRow} */ { name }, /** @type {(group: GroupRow) => boolean} */ which) =>
         (own.get(name) ?? []).filter(which).length.toLocaleString('en');
-    /** @type {Column<ClusterNode>[]} */
+    /** @type {Column<NodeRow>[]} */
     const columns = [
         { name: 'Node', class: 'name', cell: node => node.name },
         { name: 'State', class: 'now', cell: node => badge(node.state) },
@@ -26,7 +26,7 @@ export function NodesView() {
     return h(
         'div',
         { class: 'list' },
-        h(/** @type {typeof Grid<ClusterNode>} */ (Grid), {
+        h(/** @type {typeof Grid<NodeRow>} */ (Grid), {
             label: 'Nodes',
             columns,
             rows,

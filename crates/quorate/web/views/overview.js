@@ -50,7 +50,7 @@ export function OverviewView() {
     ];
 }
 
-/** @param {Quorum} quorum @param {number} problems */
+/** @param {QuorumView} quorum @param {number} problems */
 function verdict({ losses_left: left }, problems) {
     const margin =
         left === 0 ? 'Losing a node may break quorum.' : `The cluster can lose ${counted(left, 'more node')}.`;

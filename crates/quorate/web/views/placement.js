@@ -50,7 +50,7 @@ export function PlacementView() {
 /** @param {string[]} names */
 const groupLinks = names => names.map((name, nth) => [nth > 0 && ', ', panelLink('group', name)]);
 
-/** @param {NodeCheck} check */
+/** @param {NodeCheckView} check */
 function checkActions({
     name,
     probe,
@@ -78,7 +78,7 @@ function checkActions({
     );
 }
 
-/** @param {NodeCheck[]} checks */
+/** @param {NodeCheckView[]} checks */
 const checkTable = checks =>
     table(
         'Node checks',
@@ -94,7 +94,7 @@ const checkTable = checks =>
         'No node checks. A check steers groups away from a node on which it fails.',
     );
 
-/** @param {AffinityRule[]} rules */
+/** @param {AffinityRuleView[]} rules */
 const ruleTable = rules =>
     table(
         'Affinity rules',

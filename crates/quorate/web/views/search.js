@@ -20,7 +20,7 @@ export function SearchView({ search }) {
         const text = [group.name, group.owner, ...group.resources].join('\n').toLowerCase();
         return words.every(word => text.includes(word));
     });
-    const results = (/** @type {Match[]} */ all) =>
+    const results = (/** @type {MatchView[]} */ all) =>
         table(
             'Matches',
             all,

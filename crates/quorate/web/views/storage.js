@@ -33,7 +33,7 @@ export function StorageView() {
     ];
 }
 
-/** @param {Replica[]} replicas */
+/** @param {ReplicaView[]} replicas */
 const replicaTable = replicas =>
     table(
         'Replicas',
@@ -49,7 +49,7 @@ const replicaTable = replicas =>
         'No replicas. A database role can have them.',
     );
 
-/** @param {Disk} disk */
+/** @param {DiskView} disk */
 function diskActions({ id: disk, resource, available }) {
     const group = resource ? groupsByName().find(it => it.resources.includes(resource)) : null;
     const isFree = available || group?.group_type === AVAILABLE_STORAGE;
@@ -61,7 +61,7 @@ function diskActions({ id: disk, resource, available }) {
     );
 }
 
-/** @param {Disk[]} disks */
+/** @param {DiskView[]} disks */
 const diskTable = disks =>
     table(
         'Disks',
@@ -81,7 +81,7 @@ const diskTable = disks =>
         'No shared disks.',
     );
 
-/** @param {Volume[]} volumes */
+/** @param {VolumeView[]} volumes */
 const volumeTable = volumes =>
     table(
         'Shared volumes',
