@@ -25,8 +25,8 @@ pub enum DataClass {
 }
 
 /// Top-level keys whose subkeys are records ([`crate::record`]).
-pub const RECORD_KEYS: [&str; 3] = [alert::ALERTS, record::SECRETS, node_check::NODE_CHECKS];
-pub const STATUS_KEYS: [&str; 2] = [alert::DELIVERIES, rolling_update::KEY];
+pub const RECORD_KEYS: &[&str] = &[alert::ALERTS, record::SECRETS, node_check::NODE_CHECKS];
+pub const STATUS_KEYS: &[&str] = &[alert::DELIVERIES, rolling_update::KEY];
 const IDENTITY_KEYS: &[&str] = &[
     keys::NODES,
     keys::NETWORKS,
@@ -63,9 +63,9 @@ impl DataClass {
         let is_in = |list: &[&str]| list.iter().any(|other| equals(other, name));
         if is_in(IDENTITY_KEYS) || is_in(keys::RESERVED_CLASSES) {
             DataClass::Identity
-        } else if is_in(&STATUS_KEYS) {
+        } else if is_in(STATUS_KEYS) {
             DataClass::Status
-        } else if is_in(keys::CLASSES) || is_in(&RECORD_KEYS) || equals(name, keys::PARAMETERS) {
+        } else if is_in(keys::CLASSES) || is_in(RECORD_KEYS) || equals(name, keys::PARAMETERS) {
             DataClass::Configuration
         } else {
             DataClass::ApplicationData

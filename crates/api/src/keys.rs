@@ -92,6 +92,9 @@ pub const MAINTENANCE_MODE: &str = "MaintenanceMode";
 /// Subkey of a group with the clients of its NFS server, which may reclaim their open files and locks.
 pub const NFS_CLIENTS: &str = "NfsClients";
 
+/// Subkey of a resource with the salt of each of its key containers.
+pub const KEY_CONTAINERS: &str = "Cryptography";
+
 // Checkpoints, below the key of a resource.
 /// Subkey for registry checkpoints. Each value name is the path of a key in the database.
 pub const REGISTRY_CHECKPOINTS: &str = "RegSync";

@@ -83,7 +83,7 @@ pub fn changed_records(before: &Hive, after: &Hive) -> Vec<ChangedObject> {
         let pairs = diff_subkeys(before.key(parent), after.key(parent));
         pairs.into_iter().filter_map(|(old, new)| changed_object(parent, old, new)).collect()
     };
-    let mut changed = CLASSES.map(below).concat();
+    let mut changed = Vec::from_iter(CLASSES.iter().flat_map(|class| below(class)));
     for (old, new) in diff_subkeys(before.key(RESOURCES), after.key(RESOURCES)) {
         let resource = join(RESOURCES, new.or(old).map_or("", Key::name));
         changed.extend(below(&join(&resource, FILE_CHECKPOINTS)));

@@ -64,8 +64,7 @@ impl Client {
                     let disk = found?;
                     planned.set_disk_id(&disk.id);
                     let spare = self.spare_resource_of(disk).await?;
-                    planned.existing =
-                        spare.map(|it| ExistingResource { id: it.id, name: it.name, group: it.group_id });
+                    planned.existing = spare.map(|it| ExistingResource::new(it.id, it.name, it.group_id));
                 }
             }
         }

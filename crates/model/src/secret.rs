@@ -68,13 +68,19 @@ pub fn mask_variable(item: &str) -> String {
     password_variable(item).map_or_else(|| item.to_owned(), |(name, _)| format!("{name}={MASK}"))
 }
 
-/// Masks the passwords within a text: those of URLs, and the values of words such as `password=x` or `--token=x`.
+/// Masks the passwords within a text: those of URLs, and the values of words such as `password=x` or `--token x`.
 pub fn mask_embedded(text: &str) -> String {
     let is_separator = |c: char| c.is_whitespace() || "\"'\\".contains(c);
     let mut masked = String::with_capacity(text.len());
+    let mut follows_option = false;
     for piece in text.split_inclusive(is_separator) {
         let word = piece.trim_end_matches(is_separator);
-        let parameters = mask_url(word);
+        let is_value = follows_option && !word.starts_with('-') && is_password("password", word);
+        let is_option =
+            word.starts_with('-') && !word.contains('=') && has_sensitive_name(word) && piece.ends_with(' ');
+        // A quotation mark may stand between the option and its value.
+        follows_option = is_option || follows_option && word.is_empty();
+        let parameters = if is_value { MASK.to_owned() } else { mask_url(word) };
         for parameter in parameters.split_inclusive(['?', '&', ';']) {
             let assignment = parameter.trim_end_matches(['?', '&', ';']);
             masked.extend([&mask_assignment(assignment), &parameter[assignment.len()..]]);
@@ -86,10 +92,12 @@ pub fn mask_embedded(text: &str) -> String {
 
 fn mask_url(word: &str) -> String {
     let masked = || {
-        let (scheme, rest) = word.split_once("://")?;
-        let (credentials, host) = rest.rsplit_once('@')?;
-        let (user, password) = credentials.split_once(':')?;
-        is_password("password", password).then(|| format!("{scheme}://{user}:{MASK}@{host}"))
+        let (before, host) = word.rsplit_once('@')?;
+        // Go's driver for MySQL has no scheme.
+        let is_dsn = host.starts_with("tcp(") || host.starts_with("unix(");
+        let user_start = before.find("://").map(|at| at + "://".len()).or(is_dsn.then_some(0))?;
+        let (user, password) = before.split_at(user_start + before[user_start..].find(':')? + 1);
+        is_password("password", password).then(|| format!("{user}{MASK}@{host}"))
     };
     masked().unwrap_or_else(|| word.to_owned())
 }
@@ -130,6 +138,8 @@ mod tests {
     fn passwords_within_a_text_are_masked() {
         for (text, expected) in [
             (r#""URL=postgres://shop:a@b@db/shop", x"#, r#""URL=postgres://shop:(secret)@db/shop", x"#),
+            ("DSN=user:pw@tcp(h)/db", "DSN=user:(secret)@tcp(h)/db"),
+            ("app --password 'pw' --token --port 1", "app --password '(secret)' --token --port 1"),
             ("redis://:pw@cache", "redis://:(secret)@cache"),
             ("DSN=host=db password=x port=1", "DSN=host=db password=(secret) port=1"),
             ("curl --token=x https://h/?a=1&api_key=2&b", "curl --token=(secret) https://h/?a=1&api_key=(secret)&b"),

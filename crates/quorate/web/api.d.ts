@@ -620,6 +620,7 @@ interface TrendsView {
 interface UpdateView {
     done: Array<string>;
     error: string | null;
+    output: string | null;
     pending: Array<string>;
     step: string | null;
     steps: Array<string>;

@@ -37,7 +37,7 @@ impl Client {
         let only = keys::CLASSES
             .iter()
             .chain(&[keys::PARAMETERS])
-            .chain(&api::classification::RECORD_KEYS)
+            .chain(api::classification::RECORD_KEYS)
             .map(ToString::to_string)
             .collect();
         let keys = self.query_key_tree(KeyTreeQuery { path: String::new(), depth: DEPTH, only }).await?;

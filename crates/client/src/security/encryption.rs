@@ -3,6 +3,7 @@
 use crate::Client;
 use crate::connection::rpc;
 use crate::query::unexpected;
+use api::keys::KEY_CONTAINERS;
 use model::hive::join;
 use model::{Refusal, Value, Win32Code};
 use proto::client::crypt_reply::Reply as Crypted;
@@ -10,8 +11,6 @@ use proto::client::rotate_key_reply::Reply as WireRotated;
 use proto::client::{CryptReply, CryptRequest, RotateKeyRequest, RotatedKey};
 use proto::command::types::BatchStep;
 
-/// Subkey of a resource that holds its key containers.
-const CONTAINERS: &str = "Cryptography";
 const SALT_BYTES: usize = 32;
 
 /// A key container. It belongs to a resource and is deleted with it.
@@ -42,7 +41,7 @@ impl Client {
         }
         let resource = self.resource(resource).await?.id;
         let root = join("Resources", &resource);
-        let path = join(CONTAINERS, name);
+        let path = join(KEY_CONTAINERS, name);
         let found = self.key(&join(&root, &path)).await;
         match found {
             Ok(_) => {}

@@ -38,9 +38,8 @@ impl Apply<'_> {
                 self.start_hand_over(*node, *incarnation, *number, *lease_ms)
             }
             MemberCommand::HandedOver { node, incarnation, number, version, versions } => {
-                let reply = self.finish_hand_over(*node, *incarnation, *number, version)?;
-                self.write_node_versions(*node, *versions);
-                Ok(reply)
+                let result = self.finish_hand_over(*node, *incarnation, *number, version);
+                result.inspect(|_| self.write_node_versions(*node, *versions))
             }
             MemberCommand::Stopping { node, incarnation } => self.node_stopping(*node, *incarnation),
             MemberCommand::Adapters { node, incarnation, adapters } => {

@@ -23,6 +23,7 @@ pub fn restored_config(current: &Hive, backup: &Hive) -> Result<Hive, Refusal> {
         objects(backup, class).try_for_each(|key| replace_tree(&mut target, &join(class, key.name()), Some(key)))?;
     }
     keep_newer_resources(&mut target, current, backup)?;
+    objects(current, keys::RESOURCES).try_for_each(|resource| disown_restored_files(&mut target, resource))?;
     Ok(target)
 }
 
@@ -71,6 +72,19 @@ fn replace_tree(target: &mut Hive, path: &str, saved: Option<&Key>) -> Result<()
         .into_iter()
         .flat_map(Key::subkeys)
         .try_for_each(|key| replace_tree(target, &join(path, key.name()), Some(key)))
+}
+
+/// A node keeps its own file if it has saved the checkpoint, so a file with restored content must be nobody's.
+fn disown_restored_files(target: &mut Hive, resource: &Key) -> Result<(), Refusal> {
+    for file in resource.subkey(keys::FILE_CHECKPOINTS).into_iter().flat_map(Key::subkeys) {
+        let path = [keys::RESOURCES, resource.name(), keys::FILE_CHECKPOINTS, file.name()].join("\\");
+        let Some(restored) = target.value(&path, keys::FILE_CONTENT) else { continue };
+        match file.value(keys::FILE_NODE).filter(|_| file.value(keys::FILE_CONTENT) == Some(restored)) {
+            Some(node) => drop(target.set_value(&path, keys::FILE_NODE, node.clone(), NOW)?),
+            None => drop(target.delete_value(&path, keys::FILE_NODE, NOW)?),
+        }
+    }
+    Ok(())
 }
 
 /// Every resource is in one group: that of the backup, or else the one that it is in now.

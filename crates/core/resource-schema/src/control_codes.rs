@@ -10,6 +10,9 @@ pub const CALL_AGENT: u32 = 0x0170_1402;
 pub const GET_USAGE: u32 = 0x0120_100D;
 /// Output: the end of the node's log, in UTF-8.
 pub const GET_SERVICE_LOG: u32 = 0x0220_1012;
+/// To the type Generic Application on a node: returns the end of the output of the command at which the last rolling
+/// update has stopped.
+pub const GET_UPDATE_OUTPUT: u32 = 0x0220_1016;
 
 // Questions to built-in types that only a node can answer.
 pub const GET_DISK_INFO: u32 = 0x0100_0191;

@@ -70,11 +70,18 @@ pub struct PlannedResource {
 }
 
 #[derive(Clone, PartialEq, Eq, Debug)]
+#[non_exhaustive]
 pub struct ExistingResource {
     pub id: String,
     pub name: String,
     /// The id of its group.
     pub group: String,
+}
+
+impl ExistingResource {
+    pub fn new(id: String, name: String, group: String) -> ExistingResource {
+        ExistingResource { id, name, group }
+    }
 }
 
 /// Returns the objects of a role, in creation order. Refuses with ERROR_INVALID_PARAMETER.

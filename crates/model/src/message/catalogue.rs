@@ -513,6 +513,24 @@ events! {
     1032 "A group goes offline with its node."
         "The cluster is shut down, or a service is stopped and the group cannot move."
         "Nothing: the group starts again with the service.";
+    1038 "A rolling update begins."
+        "It was requested with `quorate cluster update`."
+        "Follow it with `quorate cluster update --status`.";
+    1039 "A rolling update was cancelled."
+        "It was requested with `quorate cluster update --cancel`."
+        "Resume a node that it has left paused.";
+    1040 "A rolling update has finished with a node."
+        "Its commands have succeeded, and its workloads are healthy."
+        "Nothing.";
+    1041 "A rolling update has ended."
+        "All of its nodes were updated."
+        "Nothing.";
+    1042 "A restart of all copies has ended early, so that a bad configuration does not stop all of them."
+        "The restarted copy has failed, or a node check that passed before no longer does."
+        "Read `quorate resource log RESOURCE@NODE`, fix the cause and restart the resource again.";
+    1043 "A rolling update has stopped before its end."
+        "A step has failed or timed out, or a workload is unhealthy."
+        "Fix the cause, and repeat the update for the nodes that `quorate cluster update --status` names.";
 }
 
 #[cfg(test)]

@@ -738,9 +738,10 @@ message_table! {
     1036 NetworkIsUnavailable { network } "network \"{network}\" is unavailable there";
     1037 VolumeIsUnavailableThere { volume } "volume \"{volume}\" is unavailable there";
     // Rolling updates and restarts.
-    1038 UpdateWasStarted { nodes command } "A rolling update of {nodes} was started, with the command: {command}";
+    1038 UpdateWasStarted { nodes command } "A rolling update of {nodes} was started, with the command `{command}`.";
     1039 UpdateWasCancelled {} "The rolling update was cancelled.";
     1040 NodeWasUpdated { node } "Node {node} was updated.";
     1041 UpdateIsComplete {} "The rolling update is complete.";
     1042 RestartedCopyIsUnhealthy { resource node why } "The restart of \"{resource}\" was aborted after its copy on {node}, because {why}. The remaining copies keep running.";
+    1043 UpdateHasStopped { error } "{error}.";
 }

@@ -49,6 +49,11 @@ const fn row(
 }
 
 impl Property {
+    /// False for a property that is stored only because programs for WSFC set it.
+    pub fn has_effect(&self) -> bool {
+        !self.meaning.starts_with("no effect")
+    }
+
     pub const fn read_only(self) -> Property {
         Property { access: Access::ReadOnly, ..self }
     }

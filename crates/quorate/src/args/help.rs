@@ -27,7 +27,9 @@ pub(crate) fn with_grouped_commands(error: clap::Error) -> clap::Error {
 
 fn grouped(program: Command) -> Command {
     let header = STYLES.get_header();
-    let mut template = String::from("{about-with-newline}\n{usage-heading} {usage}\n");
+    let mut template = String::from("{about-with-newline}\n{usage-heading} {usage}\n\n");
+    // Scripts find the commands between this heading and the next empty line, indented by two spaces.
+    let _ = writeln!(template, "{header}Commands:{header:#}");
     for (task, names) in TASKS {
         let commands = names.iter().filter_map(|name| program.find_subcommand(name));
         let mut list = Command::new("quorate")
@@ -36,7 +38,7 @@ fn grouped(program: Command) -> Command {
             .max_term_width(HELP_COLUMNS)
             .styles(STYLES)
             .help_template("{subcommands}");
-        let _ = write!(template, "\n{header}{task}:{header:#}\n{}", list.render_help().ansi());
+        let _ = write!(template, " {header}{task}:{header:#}\n{}", list.render_help().ansi());
     }
     let _ = write!(template, "\n{header}Global options:{header:#}\n{{options}}{{after-help}}");
     program.help_template(template)

@@ -131,6 +131,9 @@ fn resolve(
         if let Some(expected) = private.expected_instead(name, inputs[0]) {
             session.output.warn(&format!("{name} is usually {expected}; the agent gets the value as it is"));
         }
+        if row.is_some_and(|row| !row.has_effect()) && !set.reset {
+            session.output.warn(&format!("{name} is stored, but has no effect"));
+        }
         let change = change(name, &inputs, set, syntax.unwrap_or(Syntax::Sz), row)?;
         match parts.iter_mut().find(|(other, _)| *other == scope) {
             Some((_, scoped_changes)) => scoped_changes.push(change),

@@ -84,7 +84,7 @@ function RollingUpdate() {
 }
 
 /** @param {UpdateView} update */
-function updateProgress({ done, pending, step, steps, error }) {
+function updateProgress({ done, pending, step, steps, error, output }) {
     const nodes = [...done, ...pending];
     const completed = done.length * steps.length + (step ? steps.indexOf(step) : 0);
     const stepOf = (/** @type {number} */ node) => (/** @type {string} */ name, /** @type {number} */ nth) => {
@@ -93,6 +93,7 @@ function updateProgress({ done, pending, step, steps, error }) {
     };
     return [
         error && h('p', { class: 'refused', role: 'alert' }, error),
+        output && h('pre', { tabindex: 0 }, output),
         h(
             'p',
             { role: 'status' },

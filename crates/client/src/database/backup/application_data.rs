@@ -4,6 +4,7 @@ use super::subkey_names;
 use api::classification::DataClass;
 use api::keys;
 use bytes::Bytes;
+use model::fold::equals;
 use model::hive::{Key, join};
 use model::{Hive, Value};
 use proto::MESSAGE_BYTES_MAX;
@@ -50,8 +51,16 @@ impl RestorePlan {
     fn restore_object(&mut self, path: &str, current: Option<&Key>, target: &Key) {
         self.restore_descriptor(path, current, target);
         for name in subkey_names(current, Some(target)) {
-            if DataClass::of_object_subkey(&name) == DataClass::ApplicationData {
-                self.restore_key(&join(path, &name), current.and_then(|key| key.subkey(&name)), target.subkey(&name));
+            let (path, now, then) =
+                (join(path, &name), current.and_then(|key| key.subkey(&name)), target.subkey(&name));
+            if equals(&name, keys::KEY_CONTAINERS) {
+                // A newer container stays, because newer secrets cannot be decrypted without it.
+                for container in then.into_iter().flat_map(Key::subkeys) {
+                    let present = now.and_then(|key| key.subkey(container.name()));
+                    self.restore_key(&join(&path, container.name()), present, Some(container));
+                }
+            } else if DataClass::of_object_subkey(&name) == DataClass::ApplicationData {
+                self.restore_key(&path, now, then);
             }
         }
     }
@@ -171,6 +180,7 @@ mod tests {
             ("App", "new", 10),
             ("App\\New\\Deep", "x", 10),
             ("Groups\\1\\NfsClients", "x", 10),
+            ("Groups\\1\\Cryptography\\New", "Salt", 10),
             ("Nodes\\1", "NodeWeight", 10),
         ]);
         let after = apply_plan(now.clone(), &RestorePlan::new(&now, &then));
@@ -178,7 +188,7 @@ mod tests {
         assert_eq!([number("App", "a"), number("App", "new"), number("App\\Old", "b")], [Some(1), None, Some(2)]);
         assert!(after.key("App\\New").is_none());
         assert_eq!([number("Groups\\1\\Own", "c"), number("Groups\\1\\NfsClients", "x")], [Some(3), Some(10)]);
-        assert_eq!(number("Nodes\\1", "NodeWeight"), Some(10));
+        assert_eq!([number("Nodes\\1", "NodeWeight"), number("Groups\\1\\Cryptography\\New", "Salt")], [Some(10); 2]);
         let again = RestorePlan::new(&after, &then);
         assert_eq!((again.batches.len(), again.values, again.keys), (0, 0, 0));
     }

@@ -17,6 +17,7 @@ use api::command::{
 use api::creation::creations;
 use api::history::{ChangedObject, Fate, changed_objects};
 use api::keys;
+use model::fold::fold;
 use model::hive::{Key, join};
 use model::{Guid, Hive, NodeId};
 use std::collections::{BTreeMap, BTreeSet};
@@ -170,12 +171,22 @@ impl<'a> Planner<'a> {
         ];
         let (before, after) = (self.before, self.after);
         for (class, rename) in RENAMES {
-            for key in self.keys_with_fate(class, Fate::Changed) {
-                let path = join(class, key);
-                let name = |hive: &'a Hive| hive.key(&path).map_or("", |key| text(key, keys::NAME));
-                if name(before) != name(after) {
-                    self.push(&path, rename(key.to_owned(), name(after).to_owned()));
+            let name = |hive: &'a Hive, key: &str| text_of(hive, &join(class, key), keys::NAME);
+            let changed = self.keys_with_fate(class, Fate::Changed);
+            let renamed = Vec::from_iter(changed.filter(|key| name(before, key) != name(after, key)));
+            let wanted = BTreeMap::from_iter(renamed.iter().map(|key| (fold(name(after, key)), *key)));
+            // An object first gives up a name that another one is about to get.
+            for key in renamed
+                .iter()
+                .copied()
+                .chain(self.keys_with_fate(class, Fate::Deleted).filter(|_| class != keys::RESOURCES))
+            {
+                if wanted.get(&fold(name(before, key))).is_some_and(|other| *other != key) {
+                    self.push(&join(class, key), rename(key.to_owned(), format!("was {key}")));
                 }
+            }
+            for key in renamed {
+                self.push(&join(class, key), rename(key.to_owned(), name(after, key).to_owned()));
             }
         }
         let name = text(after.root(), keys::CLUSTER_NAME);

@@ -105,7 +105,16 @@ impl Access {
     /// Returns all rights of `principal` if they include `required`; otherwise fails with ERROR_ACCESS_DENIED.
     pub fn check(&self, principal: &Principal, required: Rights) -> Result<Rights, Refusal> {
         let rights = self.rights(principal);
-        if rights.allows(required) { Ok(rights) } else { Err(access_denied(principal, required)) }
+        match principal {
+            _ if rights.allows(required) => Ok(rights),
+            Principal::Remote { key: Some(key), .. }
+                if has_expired(self.0.latest.get().state.hive(), *key, wall_time()) =>
+            {
+                Err(Refusal::new(Win32Code::ERROR_ACCESS_DENIED, "This token has expired")
+                    .next("sudo quorate access token --help"))
+            }
+            _ => Err(access_denied(principal, required)),
+        }
     }
 
     /// Like [`Access::check`], but after a quorum read: a partitioned node may not know about a revocation yet.

@@ -9,7 +9,7 @@ use model::NodeId;
 use os::process::boot_id;
 use std::ffi::OsStr;
 use std::fs::{self, File};
-use std::io::{self, Write};
+use std::io::{self, Read, Seek, SeekFrom, Write};
 use std::os::unix::ffi::OsStrExt;
 use std::os::unix::fs::DirBuilderExt;
 use std::path::{Path, PathBuf};
@@ -23,6 +23,7 @@ echo $? >"$job/status.new" && mv "$job/status.new" "$job/status"
 "#;
 /// A shell reports a command that a signal has ended with this status plus the signal's number.
 const SIGNALLED: u8 = 128;
+const OUTPUT_TAIL_BYTES: u64 = 8_192;
 
 pub(super) struct Job {
     directory: PathBuf,
@@ -119,8 +120,15 @@ impl Job {
         os::file::read_text_if_present(self.directory.join(file))
     }
 
+    pub(super) fn output_tail(&self) -> io::Result<Vec<u8>> {
+        let (mut file, mut tail) = (File::open(self.directory.join("output"))?, Vec::new());
+        file.seek(SeekFrom::Start(file.metadata()?.len().saturating_sub(OUTPUT_TAIL_BYTES)))?;
+        file.take(OUTPUT_TAIL_BYTES).read_to_end(&mut tail).map(|_| tail)
+    }
+
     fn describe_failure(&self, status: u8) -> String {
-        let output = self.read("output").unwrap_or_else(|error| Some(error.to_string())).unwrap_or_default();
+        let output =
+            self.output_tail().map_or_else(|error| error.to_string(), |tail| String::from_utf8_lossy(&tail).into());
         let last =
             model::name::truncate(output.lines().rfind(|line| !line.trim().is_empty()).unwrap_or("no output"), 200);
         format!("its command ended with exit status {status} ({last}); see {}", self.directory.join("output").display())

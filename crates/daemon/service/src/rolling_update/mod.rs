@@ -8,7 +8,8 @@ mod level_3;
 use crate::api_handle::ClientApi;
 use crate::peers::new_request_id;
 use crate::runtime::published_state::PublishedState;
-use api::rolling_update::{UpdateRun, UpdateStep};
+use api::rolling_update::{KEY, UpdateRun, UpdateStep};
+use cluster_state::State;
 use cluster_state::command::{MemberCommand, StepOutcome, UpdateStepReport};
 use model::Feature;
 use std::sync::Arc;
@@ -56,6 +57,15 @@ pub async fn watch(api: ClientApi) {
             tracing::debug!(%refusal, "the update cannot continue now; retrying");
         }
     }
+}
+
+/// Returns the end of what this node's command has printed in the step at which the last run has stopped.
+pub async fn last_output(api: &ClientApi, state: &State) -> Option<Vec<u8>> {
+    let mut run = UpdateRun::read(|name| state.hive().value(KEY, name).cloned())?;
+    // Stopping the run was its last revision.
+    run.revision = run.revision.checked_sub(1)?;
+    let job = job::Job::new(api, &run);
+    tokio::task::spawn_blocking(move || job.output_tail().ok()).await.ok()?
 }
 
 /// Returns `None` while the step is in progress, and for the steps that are not this node's.

@@ -16,6 +16,7 @@ use crate::router::Router;
 use crate::secrets::NodeSecret;
 use crate::secrets::crypto::{self, Container, Key, WrapContext};
 use ::api::sealed;
+use api::keys::KEY_CONTAINERS;
 use bytes::Bytes;
 use cluster_state::State;
 use cluster_state::command::{LogCommand, VaultCommand};
@@ -31,8 +32,6 @@ const POLL_INTERVAL: Duration = Duration::from_secs(1);
 const DISTRIBUTION_TIMEOUT: Duration = Duration::from_secs(5);
 /// Maximum attempts to propose a generation while other nodes compete.
 const ROTATION_ATTEMPTS: usize = 5;
-/// Subkey of a resource that holds its key containers.
-const CONTAINERS: &str = "Cryptography";
 const SALT: &str = "Salt";
 
 pub struct Vault {
@@ -273,7 +272,7 @@ impl Vault {
 /// Returns the name that a container's data is bound to, and the salt for its key.
 fn resolve_container(state: &State, reference: ContainerRef<'_>) -> Result<(String, Bytes), Refusal> {
     let id = state.resolve_resource(reference.resource)?;
-    let path = join(&join(&join("Resources", &id.to_string()), CONTAINERS), reference.container);
+    let path = join(&join(&join("Resources", &id.to_string()), KEY_CONTAINERS), reference.container);
     match state.hive().value(&path, SALT) {
         Some(Value::Binary(salt)) => Ok((format!("{id}\\{}", model::fold::fold(reference.container)), salt.clone())),
         _ => {

@@ -11,24 +11,24 @@ pub(in crate::property) const CLUSTER: &[Property] = &[
         "AdminAccessPoint",
         1,
         Listed(&[(0, "none"), (1, "CNO"), (2, "DNS only"), (3, "CNO only")]),
-        "type of the administrative access point",
+        "no effect; in WSFC: type of the administrative access point",
     )
     .read_only(),
-    dword("AutoAssignNodeSite", 0, SWITCH, "assign nodes to sites based on their networks"),
-    dword("AutoBalancerLevel", 1, Within(1, 3), "how aggressively the balancer moves groups"),
+    dword("AutoAssignNodeSite", 0, SWITCH, "no effect; in WSFC: assign nodes to sites based on their networks"),
+    dword("AutoBalancerLevel", 1, Within(1, 3), "no effect; in WSFC: how aggressively the balancer moves groups"),
     dword(
         "AutoBalancerMode",
         2,
         Listed(&[(0, "off"), (1, "when a node joins"), (2, "when a node joins and periodically")]),
-        "when the balancer runs",
+        "no effect; in WSFC: when the balancer runs",
     ),
-    dword("BackupInProgress", 0, SWITCH, "a backup of the database is running"),
-    dword("BlockCacheSize", 0, Any, "read cache of shared volumes").unit("MB"),
+    dword("BackupInProgress", 0, SWITCH, "no effect; in WSFC: a backup of the database is running"),
+    dword("BlockCacheSize", 0, Any, "no effect; in WSFC: read cache of shared volumes").unit("MB"),
     dword(
         "ClusSvcHangTimeout",
         60,
         Within(6, ALL_BITS),
-        "time without a response after which the service counts as hung",
+        "no effect; in WSFC: time without a response after which the service counts as hung",
     )
     .unit("s")
     .read_only(),
@@ -51,8 +51,8 @@ pub(in crate::property) const CLUSTER: &[Property] = &[
         "how long a group waits for its preferred node at cluster start",
     )
     .unit("s"),
-    dword("ClusterLogLevel", 3, Within(0, 5), "verbosity of the cluster log"),
-    dword("ClusterLogSize", 300, Within(8, 1024), "size of the cluster log of a node").unit("MB"),
+    dword("ClusterLogLevel", 3, Within(0, 5), "no effect; in WSFC: verbosity of the cluster log"),
+    dword("ClusterLogSize", 300, Within(8, 1024), "no effect; in WSFC: size of the cluster log of a node").unit("MB"),
     dword("ClusterUpgradeVersion", 0, Any, "upgrade revision within the functional level").read_only(),
     dword(
         "CrossSiteDelay",
@@ -75,7 +75,7 @@ pub(in crate::property) const CLUSTER: &[Property] = &[
         Within(3, 120),
         "missed heartbeats before a node in another subnet counts as down",
     ),
-    dword("CsvBalancer", 1, SWITCH, "balance the owners of shared volumes"),
+    dword("CsvBalancer", 1, SWITCH, "no effect; in WSFC: balance the owners of shared volumes"),
     dword(
         "DatabaseReadWriteMode",
         0,
@@ -84,7 +84,7 @@ pub(in crate::property) const CLUSTER: &[Property] = &[
             (1, "write to and read from a majority"),
             (2, "write to a majority, read locally"),
         ]),
-        "replication mode of the cluster database",
+        "no effect; in WSFC: replication mode of the cluster database",
     ),
     dword(
         "DefaultNetworkRole",
@@ -97,7 +97,7 @@ pub(in crate::property) const CLUSTER: &[Property] = &[
         "DetectedCloudPlatform",
         0,
         Listed(&[(0, "none"), (1, "Azure"), (0x80, "mixed"), (ALL_BITS, "unknown")]),
-        "platform the nodes run on",
+        "no effect; in WSFC: platform the nodes run on",
     )
     .read_only(),
     dword(
@@ -108,7 +108,7 @@ pub(in crate::property) const CLUSTER: &[Property] = &[
     ),
     dword("DrainOnShutdown", 1, SWITCH, "move the groups of a node away before its service stops"),
     dword("DynamicQuorum", 1, SWITCH, "manage votes dynamically"),
-    list("EnabledEventLogs", "logs that diagnostics collect"),
+    list("EnabledEventLogs", "no effect; in WSFC: logs that diagnostics collect"),
     dword("EnableSharedVolumes", 1, SWITCH, "shared volumes are enabled").read_only(),
     dword("FixQuorum", 0, SWITCH, "the cluster runs under forced quorum").read_only(),
     dword(
@@ -132,10 +132,10 @@ pub(in crate::property) const CLUSTER: &[Property] = &[
             (5, "break into the debugger"),
             (6, "live dump and terminate"),
         ]),
-        "what happens when the service hangs",
+        "no effect; in WSFC: what happens when the service hangs",
     ),
     dword("IgnorePersistentStateOnStartup", 0, SWITCH, "bring no group online at cluster start"),
-    dword("LogResourceControls", 0, SWITCH, "log control codes sent to resources"),
+    dword("LogResourceControls", 0, SWITCH, "no effect; in WSFC: log control codes sent to resources"),
     dword(
         "LowerQuorumPriorityNodeId",
         0,
@@ -144,18 +144,23 @@ pub(in crate::property) const CLUSTER: &[Property] = &[
     ),
     dword("MaintenanceMode", 0, SWITCH, "ignore failed health checks, and recover no failed resource").since(3),
     dword("MaximumParallelMigrations", 1, Any, "maximum number of concurrent live migrations"),
-    dword("MessageBufferLength", 50, Within(1, 1000), "messages that a node buffers for a slow receiver"),
+    dword(
+        "MessageBufferLength",
+        50,
+        Within(1, 1000),
+        "no effect; in WSFC: messages that a node buffers for a slow receiver",
+    ),
     dword("MinimumNeverPreemptPriority", 3000, Within(0, 4999), "groups of this priority or above are never preempted"),
     dword("MinimumPreemptorPriority", 1, Within(0, 4999), "lowest priority of a group that may preempt"),
     dword("MixedMode", 0, SWITCH, "nodes of different versions are present").read_only(),
-    dword("NetftIPSecEnabled", 1, SWITCH, "encrypt traffic between nodes with IPsec"),
+    dword("NetftIPSecEnabled", 1, SWITCH, "no effect; in WSFC: encrypt traffic between nodes with IPsec"),
     dword(
         "PlacementOptions",
         0,
         Within(0, 0x3FF),
         "bits: 1 virtual machines do not depend on shared volumes, 2 count offline virtual machines, 4 ignore memory, 8 ignore CPU",
     ),
-    dword("PlumbAllCrossSubnetRoutes", 0, Within(0, 2), "try every route between subnets"),
+    dword("PlumbAllCrossSubnetRoutes", 0, Within(0, 2), "no effect; in WSFC: try every route between subnets"),
     text("PreferredSite", "name of the preferred site"),
     dword("PreventQuorum", 0, SWITCH, "the node was started so that it cannot form a cluster").read_only(),
     dword(
@@ -172,14 +177,19 @@ pub(in crate::property) const CLUSTER: &[Property] = &[
         "number of unexpected exits of a node's service within an hour at which the node is quarantined; 0 for no limit",
     ),
     dword("QuorumArbitrationTimeMax", 20, Within(1, 3600), "maximum time to arbitrate for the witness").unit("s"),
-    dword("QuorumArbitrationTimeMin", 7, Within(1, 3600), "minimum time to arbitrate for the witness; obsolete")
-        .unit("s"),
-    file_time("RecentEventsResetTime", "events before this time are not counted as recent"),
+    dword(
+        "QuorumArbitrationTimeMin",
+        7,
+        Within(1, 3600),
+        "no effect; in WSFC: minimum time to arbitrate for the witness; obsolete",
+    )
+    .unit("s"),
+    file_time("RecentEventsResetTime", "no effect; in WSFC: events before this time are not counted as recent"),
     dword(
         "RequestReplyTimeout",
         60,
         Within(5, 1440),
-        "timeout for a node's reply to an update; a node that does not reply is removed",
+        "no effect; in WSFC: timeout for a node's reply to an update; a node that does not reply is removed",
     )
     .unit("min"),
     dword("ResiliencyDefaultPeriod", 240, Any, "ResiliencyPeriod of the groups for which that is 0xFFFFFFFF").unit("s"),
@@ -187,9 +197,15 @@ pub(in crate::property) const CLUSTER: &[Property] = &[
         "ResiliencyLevel",
         1,
         Listed(&[(1, "isolate on a special heartbeat"), (2, "always isolate")]),
-        "has no effect: ResiliencyPeriod decides whether a node is isolated",
+        "no effect: ResiliencyPeriod decides whether a node is isolated",
     ),
-    dword("ResourceDllDeadlockPeriod", 1800, Within(180, ALL_BITS), "period of deadlock detection; obsolete").unit("s"),
+    dword(
+        "ResourceDllDeadlockPeriod",
+        1800,
+        Within(180, ALL_BITS),
+        "no effect; in WSFC: period of deadlock detection; obsolete",
+    )
+    .unit("s"),
     dword(
         "RetryBackoff",
         1,
@@ -197,9 +213,14 @@ pub(in crate::property) const CLUSTER: &[Property] = &[
         "retry failed resources with growing pauses; 0 waits for RetryPeriodOnFailure, as WSFC does",
     )
     .since(4),
-    dword("RootMemoryReserved", ALL_BITS, Within(64, ALL_BITS), "memory reserved for the host; not supported")
-        .unit("MB"),
-    dword("RouteHistoryLength", 10, Within(0, 40), "heartbeats retained for diagnosing routes"),
+    dword(
+        "RootMemoryReserved",
+        ALL_BITS,
+        Within(64, ALL_BITS),
+        "no effect; in WSFC: memory reserved for the host; not supported",
+    )
+    .unit("MB"),
+    dword("RouteHistoryLength", 10, Within(0, 40), "no effect; in WSFC: heartbeats retained for diagnosing routes"),
     dword("SameSubnetDelay", DEFAULT_INTERVAL_MS, Within(50, 2000), "heartbeat interval in one subnet").unit("ms"),
     dword(
         "SameSubnetThreshold",
@@ -215,11 +236,16 @@ pub(in crate::property) const CLUSTER: &[Property] = &[
         "protection of messages between nodes",
     )
     .read_only(),
-    list("SharedVolumeCompatibleFilters", "filters that shared volumes work with"),
-    list("SharedVolumeIncompatibleFilters", "filters that shared volumes do not work with"),
+    list("SharedVolumeCompatibleFilters", "no effect; in WSFC: filters that shared volumes work with"),
+    list("SharedVolumeIncompatibleFilters", "no effect; in WSFC: filters that shared volumes do not work with"),
     text("SharedVolumesRoot", "directory in which shared volumes appear").read_only(),
-    dword("SharedVolumeVssWriterOperationTimeout", 1800, Any, "timeout of a backup operation on a shared volume")
-        .unit("s"),
+    dword(
+        "SharedVolumeVssWriterOperationTimeout",
+        1800,
+        Any,
+        "no effect; in WSFC: timeout of a backup operation on a shared volume",
+    )
+    .unit("s"),
     dword(
         "ShutdownTimeoutInMinutes",
         20,
@@ -227,12 +253,28 @@ pub(in crate::property) const CLUSTER: &[Property] = &[
         "how long a stopping service waits for its groups to move away",
     )
     .unit("min"),
-    dword("UseClientAccessNetworksForSharedVolumes", 0, Within(0, 2), "shared volumes also use client networks"),
+    dword(
+        "UseClientAccessNetworksForSharedVolumes",
+        0,
+        Within(0, 2),
+        "no effect; in WSFC: shared volumes also use client networks",
+    ),
     dword("WatchdogTimeout", 0, Within(0, 600), "timeout of each node's watchdog; 0 turns watchdog fencing off")
         .unit("s")
         .since(4),
-    dword("WitnessDatabaseWriteTimeout", 300, Within(1, 86400), "timeout of a write to the witness").unit("s"),
+    dword(
+        "WitnessDatabaseWriteTimeout",
+        300,
+        Within(1, 86400),
+        "no effect; in WSFC: timeout of a write to the witness",
+    )
+    .unit("s"),
     dword("WitnessDynamicWeight", 0, SWITCH, "current vote of the witness").read_only(),
-    dword("WitnessRestartInterval", 15, Within(5, 1440), "time between attempts to restart a failed witness")
-        .unit("min"),
+    dword(
+        "WitnessRestartInterval",
+        15,
+        Within(5, 1440),
+        "no effect; in WSFC: time between attempts to restart a failed witness",
+    )
+    .unit("min"),
 ];

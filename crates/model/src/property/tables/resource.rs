@@ -13,7 +13,7 @@ pub(in crate::property) const RESOURCE: &[Property] = &[
         "EmbeddedFailureAction",
         2,
         Listed(&[(0, "nothing"), (1, "log"), (2, "recover")]),
-        "what the cluster does after a failure inside the resource",
+        "no effect; in WSFC: what the cluster does after a failure inside the resource",
     ),
     dword("Freezable", 1, SWITCH, "the resource may be frozen instead of killed when its node's lease expires")
         .since(3),
@@ -68,16 +68,16 @@ pub(in crate::property) const RESOURCE: &[Property] = &[
 ];
 
 pub(in crate::property) const RESOURCE_TYPE: &[Property] = &[
-    list("AdminExtensions", "obsolete"),
+    list("AdminExtensions", "no effect; in WSFC: obsolete"),
     dword("DeadlockTimeout", 300_000, Within(30_000, ALL_BITS), "timeout of one call to the resource type").unit("ms"),
     text("Description", "comment"),
     text("DllName", "implementation").read_only(),
-    list("DumpLogQuery", "queries whose events diagnostics collect"),
-    list("DumpServices", "services whose dumps diagnostics collect"),
-    list("EnabledEventLogs", "logs that diagnostics collect"),
+    list("DumpLogQuery", "no effect; in WSFC: queries whose events diagnostics collect"),
+    list("DumpServices", "no effect; in WSFC: services whose dumps diagnostics collect"),
+    list("EnabledEventLogs", "no effect; in WSFC: logs that diagnostics collect"),
     dword("IsAlivePollInterval", 60_000, Within(1, ALL_BITS), "time between thorough health checks").unit("ms"),
     dword("LooksAlivePollInterval", 5000, Within(1, ALL_BITS), "time between quick health checks").unit("ms"),
-    dword("MaximumMonitors", 1, Any, "maximum number of resource hosts for resources of the type"),
+    dword("MaximumMonitors", 1, Any, "no effect; in WSFC: maximum number of resource hosts for resources of the type"),
     text("Name", "display name"),
     dword(
         "PendingTimeout",

@@ -158,7 +158,7 @@ pub(crate) enum ClusterCommand {
 #[derive(clap::Args, Deserialize, Clone, Debug)]
 pub(crate) struct Update {
     /// Shell command that updates a node, such as "apt-get update && apt-get -y upgrade"
-    #[arg(long, value_name = "COMMAND", required_unless_present_any = ["status", "cancel"], value_parser = clap::builder::NonEmptyStringValueParser::new())]
+    #[arg(long, value_name = "COMMAND", required_unless_present_any = ["status", "cancel"], value_parser = crate::args::workloads::role::parse_non_empty)]
     #[serde(deserialize_with = "json::non_empty")]
     pub(crate) command: Option<String>,
     /// Reboot each node after its update

@@ -5,12 +5,16 @@ use crate::commands::Session;
 use crate::exit_status::Failure;
 use crate::outcome::Outcome;
 use crate::view::UpdateView;
-use client::{NodeView, Reply, UpdateRun, UpdateStep};
+use client::{ControlResourceRequest, NodeView, Reply, UpdateRun, UpdateStep};
 use model::{NodeState, Win32Code, shell_word};
+use resource_schema::control_codes::GET_UPDATE_OUTPUT;
+use resource_schema::types::generic_application;
 use std::net::SocketAddr;
 use std::time::{Duration, Instant};
 
 const POLL_INTERVAL: Duration = Duration::from_millis(200);
+/// The node may be the very one that hangs.
+const OUTPUT_TIMEOUT: Duration = Duration::from_secs(2);
 const STATUS_COMMAND: &str = "quorate cluster update --status";
 
 pub(super) async fn run(session: &Session<'_>, args: Update) -> Result<Outcome, Failure> {
@@ -29,8 +33,8 @@ pub(super) async fn run(session: &Session<'_>, args: Update) -> Result<Outcome, 
         session.describe_if_planning(format!("The nodes are updated in the order {nodes}, each with these steps: {steps}. Each drain moves the groups of its node."));
     }
     match session.client.update_run().await? {
-        Some(run) if session.global.no_wait => Ok(report(run)),
-        Some(run) => Ok(report(follow(session, run).await?)),
+        Some(run) if session.global.no_wait => Ok(report(session, run).await),
+        Some(run) => Ok(report(session, follow(session, run).await?).await),
         None => Err(Failure::refused(Win32Code::ERROR_FILE_NOT_FOUND, "No update was ever started")
             .next("quorate cluster update --help")),
     }
@@ -107,13 +111,14 @@ fn progress(run: &UpdateRun) -> Option<String> {
 }
 
 /// A run that has stopped is a result too, but the command line fails with its error.
-fn report(run: UpdateRun) -> Outcome {
+async fn report(session: &Session<'_>, run: UpdateRun) -> Outcome {
     let view = UpdateView {
         done: run.done.clone(),
         pending: run.pending.clone(),
         step: run.current_node().map(|_| run.step.name()),
         steps: run.steps().map(UpdateStep::name).collect(),
         error: Some(run.error.clone()).filter(|error| !error.is_empty()),
+        output: failed_output(session, &run).await,
     };
     let failure = view.error.as_ref().map(|error| {
         // Repeating the update would spread what has made a workload fail.
@@ -129,4 +134,13 @@ fn report(run: UpdateRun) -> Outcome {
         Outcome::new(view, move |_, _| progress(&run).unwrap_or_else(|| format!("Updated {}", run.done.join(", "))));
     outcome.failed_check = failure;
     outcome
+}
+
+/// The error has the last line and the path, so the result is useful without this.
+async fn failed_output(session: &Session<'_>, run: &UpdateRun) -> Option<String> {
+    let node = run.pending.first().filter(|_| !run.error.is_empty())?.clone();
+    let resource_type = generic_application::TYPE.name.into();
+    let request = ControlResourceRequest { resource_type, node, code: GET_UPDATE_OUTPUT, ..Default::default() };
+    let reply = tokio::time::timeout(OUTPUT_TIMEOUT, session.client.control_resource(request)).await.ok()?.ok()?;
+    (reply.code == 0).then(|| String::from_utf8_lossy(&reply.output).into_owned())
 }

@@ -15,7 +15,7 @@ use api::node_check::GROUP_CHECKS;
 use client::ObjectKind;
 use client::{Command, Object, PropertyChange, PropertyScope, Reply};
 use model::flags::{MoveFlags, OfflineGroupFlags, OfflineResourceFlags, OnlineGroupFlags};
-use model::{NodeId, Refusal, ResourceState, Value, Win32Code};
+use model::{NodeId, Refusal, ResourceState, Value, Version, Win32Code};
 use proto::command::types::ResourceCommand;
 
 /// CLUSGRP_STATUS_WAITING_IN_QUEUE_FOR_MOVE.
@@ -107,10 +107,28 @@ async fn restart(session: &Session<'_>, group: &str) -> Result<Outcome, Failure>
         }
         return Ok(copies::group_state(session, client.group(group).await?.into()).await);
     }
+    let (stopped, running): (Vec<_>, Vec<_>) =
+        client.resources_of(group).await?.into_iter().partition(|resource| resource.state() == ResourceState::Offline);
+    // Nothing is stopped that could not be started again, as on a paused node.
+    let trial = client.clone().planning();
+    if client.cluster().await?.functional_level >= Version::SECOND.level.into() {
+        trial.offline_group(group).await?;
+        trial.online_group(group, None).await?;
+    }
     drop(offline(&waiting, group, false).await?);
-    run_operation(session, group, client.online_group(group, None), GroupGoal::Online(None))
-        .await
-        .map_err(Failure::after_changes)
+    let start = async {
+        if stopped.is_empty() || running.is_empty() {
+            return run_operation(session, group, client.online_group(group, None), GroupGoal::Online(None)).await;
+        }
+        for resource in &running {
+            let before = client.resource(&resource.id).await?;
+            if client.online_resource(&resource.id).await? == Reply::Pending && !global.no_wait {
+                wait::resource(&waiting, before, wait::ResourceGoal::Online).await?;
+            }
+        }
+        Ok(copies::group_state(session, client.group(group).await?.into()).await)
+    };
+    start.await.map_err(Failure::after_changes)
 }
 
 pub(super) async fn delete(session: &Session<'_>, group: &str, force: bool) -> Result<Outcome, Failure> {

@@ -11,7 +11,7 @@ use crate::wait::{self, ResourceGoal};
 use crate::{render, shell};
 use client::{Command, Object, PropertyScope, Reply, ResourceView};
 use model::{GroupId, NodeId, ResourceState, Win32Code, group_type};
-use proto::command::types::GroupCommand;
+use proto::command::types::{GroupCommand, ResourceCommand};
 use resource_schema::control_codes::RUN_TASK;
 use resource_schema::types::scheduled_task::{LAST_RESULTS, RUNNING, SCHEDULE, SUCCEEDED, TYPE};
 
@@ -125,6 +125,11 @@ async fn set(session: &Session<'_>, task: ResourceView, assignments: Vec<Assignm
     if session.client.execute_all(properties::commands(object, changes)).await? == Reply::Stored {
         if view(session, task.clone()).await?.runs.last().is_some_and(|run| run.result == RUNNING) {
             return Ok(Outcome::done(Reply::Stored, format!("Changed task {}, which is running", task.name)));
+        }
+        // A paused node, for example, starts nothing.
+        let restart = Command::Resource(ResourceCommand::Restart { resource: task.id.clone() });
+        if session.client.check(&restart).await.is_err() {
+            return Ok(Outcome::done(Reply::Stored, format!("Changed task {}", task.name)));
         }
         drop(super::resource::restart(session, &task.id).await.map_err(Failure::after_changes)?);
     }

@@ -206,4 +206,6 @@ pub(crate) struct UpdateView {
     pub(crate) steps: Vec<&'static str>,
     /// Why the update has stopped before its end, at the first pending node.
     pub(crate) error: Option<String>,
+    /// The end of the failed command's output. Needs full rights, and that its node is up.
+    pub(crate) output: Option<String>,
 }

@@ -94,8 +94,10 @@ fn describe(operation: &Operation, generator: &mut SchemaGenerator) -> Json {
     described["parameters"] = parameters.into();
     described["responses"] = responses(operation, generator);
     if let Some(media_type) = operation.input {
-        described["requestBody"] =
-            json!({ "required": true, "content": { media_type: { "schema": { "type": "string" } } } });
+        // The media type makes no difference, but some client generators cannot send text.
+        let (text, file) = (json!({ "type": "string" }), json!({ "type": "string", "format": "binary" }));
+        let content = json!({ media_type: { "schema": text }, "application/octet-stream": { "schema": file } });
+        described["requestBody"] = json!({ "required": true, "content": content });
     } else if !in_body.is_empty() {
         let required = Vec::from_iter(in_body.iter().filter(|it| it.is_required).map(|it| &it.name));
         let members = Map::from_iter(in_body.iter().map(|it| (it.name.clone(), schema(it))));

@@ -39,9 +39,12 @@ pub(super) static OPERATIONS: &[Operation] = &[
         .without_arguments()
         .summary("Stop the update before its next step, or acknowledge one that has failed"),
     read::<QuorumView>("GET /quorum", "quorum show"),
-    full::<DoneView>("PUT /quorum/witness", "quorum set")
-        .variables(CLOUD_CREDENTIALS)
-        .rules(&[OneOf(&["file_share", "cloud", "disk", "none"]), Needs("endpoint", "cloud")]),
+    full::<DoneView>("PUT /quorum/witness", "quorum set").variables(CLOUD_CREDENTIALS).rules(&[OneOf(&[
+        "file_share",
+        "cloud",
+        "disk",
+        "none",
+    ])]),
     read::<Vec<AccessEntryView>>("GET /access", "access list"),
     full::<DoneView>("POST /access/{account}/grant", "access grant"),
     full::<DoneView>("POST /access/{account}/block", "access block"),

@@ -128,9 +128,13 @@ fn requests_and_command_lines_give_the_same_arguments() {
             let own =
                 operation.signature().parameters.iter().filter(|it| !it.is_global && it.location != Location::Path);
             let given = Vec::from_iter(own.filter(|it| it.is_required || random.u8(..2 + round % 6) == 0));
-            let mut text = || random.choice(TEXTS).unwrap();
-            let values = Map::from_iter(given.iter().map(|it| (it.name.clone(), random_value(it, text()))));
-            let path = path(operation, text());
+            let mut text = |name: &str| match name {
+                "address" if random.bool() => "10.0.0.1",
+                "share" if random.bool() => "/a",
+                _ => random.choice(TEXTS).unwrap(),
+            };
+            let values = Map::from_iter(given.iter().map(|it| (it.name.clone(), random_value(it, text(&it.name)))));
+            let path = path(operation, text(""));
             let mut query = form_urlencoded::Serializer::new(String::new());
             for (name, value) in values.iter().filter(|_| !operation.has_json_body()) {
                 for item in value.as_array().map_or(std::slice::from_ref(value), Vec::as_slice) {

@@ -56,8 +56,14 @@ fn role_is_listed_restarted_and_deleted_as_a_whole() {
     let attempt = || sh.json("quorate resource show Shop")["attempt"].as_u64().unwrap();
     let before = attempt();
     sh.prints("quorate group restart Shop --dry-run", "Shop");
-    sh.prints("quorate group restart Shop", "Online");
+    sh.prints("quorate group restart Shop", "is online");
     assert_eq!(attempt(), before + 1);
+
+    sh.ok("quorate resource create idle --group Shop --type 'Generic Application' CommandLine=/nonexistent");
+    sh.ok("quorate group restart Shop; quorate node pause n1");
+    sh.fails("quorate group restart Shop", "PAUSED");
+    sh.ok("quorate node resume n1");
+    assert_eq!((attempt(), sh.json("quorate group show Shop")["state"].as_str()), (before + 2, Some("PartialOnline")));
 
     sh.fails("quorate role delete Shop", "role delete Shop --force");
     sh.ok("quorate role delete Shop --force; quorate role delete Front; quorate role delete DB");

@@ -12,7 +12,7 @@ quorate node-check create alive --command true
 quorate role create application Shop --command 'echo $PW >received; exec sleep 1000' --directory $PWD Shell=/bin/sh Environment='PW=${secret:db}'
 quorate group set Shop NodeChecks=alive:5
 quorate group owners Shop n1 n2
-quorate resource checkpoint Shop --add $PWD/app.conf
+echo first >app.conf; quorate resource checkpoint Shop --add $PWD/app.conf
 app Cache 'sleep 1000'; quorate group set Cache Copies=all; quorate group online Cache
 quorate group depend Shop --add Cache
 quorate task create nightly --schedule @yearly --command true; quorate task run nightly
@@ -24,7 +24,7 @@ quorate db set App note kept
 
 /// Fails for a kind of object or record that the cluster lacks, and so for a new one until it is added above.
 fn assert_has_every_kind(sh: &Shell<'_>) {
-    let kinds = api::keys::CLASSES.iter().chain(&RECORD_KEYS);
+    let kinds = api::keys::CLASSES.iter().chain(RECORD_KEYS);
     for kind in kinds.filter(|kind| DataClass::of_key(kind) == DataClass::Configuration) {
         assert!(sh.json(&format!("quorate db list {kind}"))["keys"][0].is_string(), "the cluster has no {kind}");
     }
@@ -43,10 +43,11 @@ fn configuration_survives_every_way_of_saving_it() {
     assert_has_every_kind(&sh);
     let export = sh.ok("quorate export | tee saved.yaml");
     let history = |sh: &Shell<'_>| sh.json("quorate history --limit 0").as_array().unwrap().len();
+    sh.eventually("quorate -o json resource checkpoint Shop | grep 'bytes.: 6'");
     sh.ok("quorate cluster backup saved; cp node1/state/node.key key; quorate task run nightly");
     sh.prints("quorate apply saved.yaml", "No changes");
 
-    let spoil = "quorate group rename Shop Store; quorate resource rename Cache-app cache; quorate group-set rename Jobs Work
+    let spoil = "quorate group rename Shop Store; quorate group rename nightly Shop; quorate resource rename Cache-app cache; quorate group-set rename Jobs Work
         quorate resource set Shop RestartDelay=9; quorate affinity delete together; quorate alert delete ops
         quorate node-check set alive --command 'true again'; quorate fault-domain remove Site; quorate db set App note lost";
     sh.ok(spoil);
@@ -57,6 +58,9 @@ fn configuration_survives_every_way_of_saving_it() {
     assert_eq!((sh.ok("quorate export"), history(&sh)), (export.clone(), changes + 1));
     sh.prints("quorate db get App note", "kept");
     assert_eq!(sh.json("quorate task show nightly")["runs"].as_array().unwrap().len(), 2);
+
+    sh.ok("quorate cluster backup again; echo second >app.conf; quorate group offline Shop");
+    sh.prints("quorate cluster restore again; quorate group online Shop; cat app.conf", "first");
 
     sh.ok("quorate affinity delete together; quorate alert delete ops; quorate fault-domain remove Site; quorate apply saved.yaml");
     assert_eq!(sh.ok("quorate export"), export);
@@ -69,9 +73,10 @@ fn configuration_survives_every_way_of_saving_it() {
     ));
     assert_eq!(sh.ok("quorate export"), export);
 
+    sh.ok("quorate cluster backup later");
     sh.ok("echo x | quorate secret set new; app New 'sleep 1000' Environment='PW=${secret:new}'");
     sh.ok(
-        "quorate group delete Shop --force; quorate group delete Cache --force; quorate cluster restore saved --force",
+        "quorate group delete Shop --force; quorate group delete Cache --force; quorate cluster restore later --force",
     );
     sh.ok("quorate group online New; quorate role delete New --force; quorate group online Cache; quorate group online Shop");
     assert_eq!(sh.ok("quorate export"), export);

@@ -242,3 +242,11 @@ fn token_expires() {
         2
     );
 }
+
+#[test]
+fn failed_update_can_be_read_with_its_output() {
+    let Some(https) = Https::start(2) else { return };
+    https.services.refused(1, &["cluster", "update", "--command", "echo one; echo two; false", "--retries", "0"]);
+    let update = https.expect(200, "GET /cluster/update");
+    assert_eq!(update["output"], "one\ntwo\n", "{update}");
+}

@@ -70,3 +70,17 @@ fn properties_page_is_up_to_date() {
     let written = std::fs::read_to_string(&path).unwrap_or_default();
     assert!(written == page, "docs/properties.md is not made of these tables; ./fix writes it");
 }
+
+#[test]
+fn writable_property_is_used_or_says_that_it_has_no_effect() {
+    let is_user = |file: &str| {
+        let others =
+            ["tests", "/property/tables", "crates/testing", "crates/windows", "config-import", "objects/properties.rs"];
+        !others.iter().any(|part| file.contains(part))
+    };
+    let sources = tidy::rust_sources().into_iter().map(|path| tidy::read(&path));
+    let source = String::from_iter(sources.filter(|(file, _)| is_user(file)).map(|(_, text)| text));
+    let rows = ObjectKind::ALL.into_iter().flat_map(table).filter(|row| row.access == Access::ReadWrite);
+    let unused = rows.filter(|row| row.has_effect() && !source.contains(&format!("\"{}\"", row.name)));
+    assert_eq!(Vec::from_iter(unused.map(|row| row.name)), Vec::<&str>::new());
+}

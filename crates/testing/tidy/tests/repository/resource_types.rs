@@ -46,6 +46,7 @@ fn type_names_appear_only_in_their_own_file() {
         "crates/client/",
         "crates/clusapi/",
         "crates/core/config-import/",
+        "crates/core/role-planner/",
         "crates/testing/lab/",
         "crates/quorate/",
         "crates/testing/simulator/",

@@ -53,8 +53,7 @@ fn variant_to_wire(command: &MemberCommand) -> Wire {
             lost_lease: *lost_lease,
         }),
         &MemberCommand::Down { node, incarnation, generation, cause, silent_ms } => {
-            let cause = down_cause_to_wire(cause) as i32;
-            Wire::Down(Down { node: node.0, incarnation: incarnation.0, generation, cause, silent_ms })
+            Wire::Down(down_to_wire(node, incarnation, generation, cause, silent_ms))
         }
         MemberCommand::Released { node, incarnation, cause, groups } => {
             Wire::Released(released_to_wire(*node, *incarnation, *cause, groups))
@@ -367,6 +366,10 @@ fn described_from_wire(report: Described) -> Result<MemberCommand, DecodeError> 
 fn client_command_from_wire(request: Wire) -> Result<LogCommand, DecodeError> {
     let request = wire::command::Command::Node(wire::NodeCommand { command: Some(request) });
     proto::command_from_wire(wire::Command { command: Some(request) }).map(LogCommand::Client)
+}
+
+fn down_to_wire(node: NodeId, incarnation: Incarnation, generation: u64, cause: DownCause, silent_ms: u32) -> Down {
+    Down { node: node.0, incarnation: incarnation.0, generation, cause: down_cause_to_wire(cause) as i32, silent_ms }
 }
 
 fn down_cause_to_wire(cause: DownCause) -> wire::DownCause {

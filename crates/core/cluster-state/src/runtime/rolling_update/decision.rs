@@ -2,7 +2,7 @@
 
 use super::preflight::drain_command;
 use crate::command::{ClusterCommand, Command, GroupCommand, NodeCommand, StepOutcome};
-use crate::config::truncate;
+use crate::config::{GroupKind, truncate};
 use crate::runtime::DrainStatus;
 use crate::runtime::health_gate::{HealthGate, Verdict, Workloads};
 use crate::state::State;
@@ -102,11 +102,29 @@ impl State {
             _ => return UpdateDecision::Wait,
         };
         let settle_ms = run.settle_ms.unwrap_or(UpdateRun::DEFAULT_SETTLE_MS);
-        match self.evaluate_gate(gate, &Workloads { groups: &groups_of(run), node: checked_node, settle_ms }, now) {
+        match self.evaluate_gate(
+            gate,
+            &Workloads { groups: &self.watched_groups(run), node: checked_node, settle_ms },
+            now,
+        ) {
             Verdict::Pending => UpdateDecision::Wait,
             Verdict::Healthy => self.finish_step(run, node, gate),
             Verdict::Unhealthy(why) => self.stop_update(run, &why),
         }
+    }
+
+    /// Where only some nodes run a copy, another node takes the place of this one.
+    fn watched_groups(&self, run: &UpdateRun) -> Vec<GroupId> {
+        let mut groups = groups_of(run);
+        groups.retain(|group| self.config.groups.contains_key(group));
+        for group in groups.clone() {
+            if let GroupKind::Copy { template, .. } = self.config.kind(group)
+                && matches!(self.config.kind(template), GroupKind::Template { count: Some(_) })
+            {
+                groups.extend(self.config.copies_of(template).map(|(_, copy)| copy).chain([template]));
+            }
+        }
+        groups
     }
 
     fn finish_step(&self, run: &UpdateRun, node: NodeId, gate: &mut HealthGate) -> UpdateDecision {
@@ -142,7 +160,10 @@ impl State {
     /// After any other step, a drained node stays paused, so that no group returns to a half-updated machine.
     fn return_to_untouched(&self, run: &UpdateRun, node: NodeId) -> Vec<Command> {
         let mut groups = groups_of(run);
-        groups.retain(|group| self.is_meant_to_run(*group));
+        // The copies of a drained node are on standby, and are workloads all the same.
+        groups.retain(|group| {
+            self.config.groups.contains_key(group) && (self.config.is_copy(*group) || self.is_meant_to_run(*group))
+        });
         match run.step {
             // A node without workloads may have been left paused by an earlier run, half updated.
             UpdateStep::Drain if groups.iter().any(|group| !self.config.group(*group).core) => {

@@ -117,6 +117,9 @@ impl Apply<'_> {
             }
             UpdateDecision::Stop { run, commands } => {
                 self.store_update(&run);
+                let (cluster, text) =
+                    (self.state.subject(&Object::Cluster), message!(UpdateHasStopped { error: run.error }));
+                self.record(Level::Error, cluster, "policies 37.2", text, Vec::new());
                 for command in &commands {
                     // The run has stopped either way, and failover still applies to a group that cannot be moved.
                     drop(self.apply_client_command(command));

@@ -33,6 +33,7 @@ pub(super) enum Handler {
     Credentials,
     Usage(ResourceId),
     ServiceLog,
+    UpdateOutput,
 }
 
 /// Returns the handler for a request, if it is one for this module.
@@ -57,6 +58,7 @@ pub(super) fn handler(state: &State, request: &ControlResourceRequest) -> Option
         (PHYSICAL_DISK, disk_controls::IS_RELEASED) => Some(Handler::DiskIsReleased),
         (PHYSICAL_DISK, disk_controls::IS_REACHABLE) => Some(Handler::DiskIsReachable),
         (APPLICATION | SCRIPT, code::VALIDATE_PATH) => Some(Handler::File),
+        (APPLICATION, code::GET_UPDATE_OUTPUT) => Some(Handler::UpdateOutput),
         (APPLICATION, code::GET_SERVICE_LOG) => Some(Handler::ServiceLog),
         (APPLICATION, code::VALIDATE_DIRECTORY) => Some(Handler::Directory),
         (FILE_SHARE_WITNESS, code::VALIDATE_PATH) => Some(Handler::Share),
@@ -83,6 +85,9 @@ impl Handler {
             Handler::ReleaseLease(id) => dhcp::release_lease(api, state, id).await,
             Handler::Usage(id) => usage(api, id).await,
             Handler::ServiceLog => crate::system::logging::recent_lines().await.ok_or(Win32Code::ERROR_NOT_READY),
+            Handler::UpdateOutput => {
+                crate::rolling_update::last_output(api, state).await.ok_or(Win32Code::ERROR_FILE_NOT_FOUND)
+            }
             Handler::File => validation::file(input).await,
             Handler::Directory => validation::directory(input).await,
             Handler::Share => validation::share(input).await,

@@ -71,7 +71,7 @@ async fn prepare<'a>(session: &'a Session<'a>, name: &str, role: &Role) -> Resul
         let ResourceView { id, name, group_id, .. } = session.client.resource(resource).await?;
         // The domain joins a group that has one of its disks.
         plan.existing_group = plan.existing_group.or((!is_spare).then(|| group_id.clone()));
-        planned.existing = Some(ExistingResource { id, name, group: group_id });
+        planned.existing = Some(ExistingResource::new(id, name, group_id));
     }
     session.client.check_planned_role(&plan).await?;
     super::refuse_second_resource(session, &pinned).await?;
