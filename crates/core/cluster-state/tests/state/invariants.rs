@@ -35,7 +35,7 @@ pub(crate) fn check(before: &State, entry: &Entry, outcome: &Outcome, after: &St
     next_due_matches_object_timers(after);
     groups_start_after_providers(before, after);
     changed_resources_are_touched(&assigned_before, &assigned_after, outcome, after);
-    refusals_leave_resources_unchanged(&assigned_before, &assigned_after, outcome);
+    refusals_leave_resources_unchanged(&assigned_before, &assigned_after, outcome, after);
     events_are_in_the_catalogue(before, after);
 }
 
@@ -401,8 +401,14 @@ fn events_are_in_the_catalogue(before: &State, after: &State) {
     }
 }
 
-fn refusals_leave_resources_unchanged(before: &Assignments, after: &Assignments, outcome: &Outcome) {
-    if matches!(outcome.reply, Some(Err(_))) {
-        assert_eq!(before, after, "a refusal changed what runs");
+fn refusals_leave_resources_unchanged(before: &Assignments, after: &Assignments, outcome: &Outcome, state: &State) {
+    // Level 1 stores the request to take a failed resource offline before it refuses it, and has to keep doing so.
+    let is_stored = |code| code == model::Win32Code::ERROR_RESOURCE_FAILED && state.version() == model::Version::FIRST;
+    if let Some(Err(refusal)) = &outcome.reply
+        && !is_stored(refusal.code)
+    {
+        let last_event =
+            || state.events_after(state.last_event().saturating_sub(1), 1).pop().map(|it| it.text.to_string());
+        assert_eq!(before, after, "the refusal {:?} changed what runs: {:?}", refusal.message, last_event());
     }
 }
