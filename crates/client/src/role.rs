@@ -101,8 +101,8 @@ impl Client {
         Ok(CreatedRole { group, groups, superuser_password })
     }
 
-    /// Returns the ids of a role's groups, in the order in which they stop: its own, the one for its readers, and the
-    /// templates that no other group depends on.
+    /// Returns the ids of a role's groups, in the order in which they stop: the one for its readers, its own, and its
+    /// template, unless another group depends on that.
     pub async fn groups_of_role(&self, role: &str) -> Result<Vec<String>, Refusal> {
         let main = self.group(role).await?;
         Ok(groups_of_role(&self.configuration().await?, &main.id))

@@ -116,7 +116,7 @@ impl Client {
     }
 
     async fn check_level_for_names(&self) -> Result<(), Refusal> {
-        if self.cluster().await?.functional_level >= Version::SECOND.level.into() {
+        if self.has_level(Version::SECOND).await? {
             return Ok(());
         }
         let message = "Names can be registered only after the functional level of the cluster has been raised";

@@ -110,7 +110,7 @@ impl Client {
         let machine = machine?;
         let keys = machine.keys(&new.code).await?;
         // A machine without keys could not join. The keys may also have been stripped in transit.
-        if keys.is_empty() && self.cluster().await?.functional_level >= Version::SECOND.level.into() {
+        if keys.is_empty() && self.has_level(Version::SECOND).await? {
             let message = format!(
                 "The service at {} did not prove the keys of its machine, which the nodes of this cluster need: is \
                  the same version installed there?",

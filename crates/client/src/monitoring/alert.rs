@@ -155,7 +155,7 @@ impl Client {
     }
 
     async fn check_level_for_alerts(&self) -> Result<(), Refusal> {
-        if self.cluster().await?.functional_level >= Version::SECOND.level.into() {
+        if self.has_level(Version::SECOND).await? {
             return Ok(());
         }
         let message =

@@ -26,7 +26,7 @@ impl Client {
             Err(refusal) if refusal.code == Win32Code::ERROR_CANT_EVICT_ACTIVE_NODE => refusal,
             other => return other.map(drop),
         };
-        if self.cluster().await?.functional_level < Version::THIRD.level.into() {
+        if !self.has_level(Version::THIRD).await? {
             return Err(active);
         }
         let before = self.node(node).await?;

@@ -178,7 +178,7 @@ impl Client {
     /// Returns the nodes' public keys by node id. Waits briefly, because a new node publishes its key shortly after it
     /// joins.
     async fn node_keys(&self) -> Result<BTreeMap<String, PublicKey>, Refusal> {
-        if self.cluster().await?.functional_level < Version::SECOND.level.into() {
+        if !self.has_level(Version::SECOND).await? {
             let message = "The nodes communicate without encryption until the functional level is raised, so clients cannot identify them by key";
             return Err(
                 Refusal::new(Win32Code::ERROR_CLUSTER_UPGRADE_INCOMPLETE, message).next("quorate cluster upgrade")

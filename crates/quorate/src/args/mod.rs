@@ -146,6 +146,12 @@ impl Global {
         }
     }
 
+    /// Returns the options for a step that must finish before the next one begins. A plan never waits, because it shows
+    /// the settled state at once.
+    pub(crate) fn waiting(&self) -> Self {
+        Self { no_wait: self.plan, ..self.clone() }
+    }
+
     pub(crate) fn format(&self) -> Format {
         if self.json { Format::Json } else { self.output }
     }

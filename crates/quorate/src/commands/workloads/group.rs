@@ -2,7 +2,6 @@
 
 use super::super::Session;
 use super::{copies, group_online, group_set};
-use crate::args::Global;
 use crate::args::workloads::group::{GroupCommand as Arguments, MoveOptions, OnlineOptions};
 use crate::args::workloads::resource::MaintenanceMode;
 use crate::commands::properties;
@@ -98,8 +97,7 @@ pub(super) async fn offline(session: &Session<'_>, group: &str, ignore_locked: b
 /// The copies of a template restart one at a time, so that one of them always runs.
 async fn restart(session: &Session<'_>, group: &str) -> Result<Outcome, Failure> {
     let client = &session.client;
-    // The next step has to wait for the one before it. A plan shows the settled state at once.
-    let global = Global { no_wait: session.global.plan, ..session.global.clone() };
+    let global = session.global.waiting();
     let waiting = Session { client: client.clone(), output: session.output, global: &global };
     if copies::is_template(session, group).await? {
         for first in client.resources_of(group).await?.iter().filter(|resource| resource.dependencies.is_empty()) {

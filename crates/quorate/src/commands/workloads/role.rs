@@ -2,7 +2,6 @@
 
 use super::super::Session;
 use super::group;
-use crate::args::Global;
 use crate::args::workloads::role::{RoleCommand, RoleKind, VirtualMachine};
 use crate::exit_status::Failure;
 use crate::outcome::Outcome;
@@ -112,7 +111,7 @@ async fn delete(session: &Session<'_>, role: &str, force: bool) -> Result<Outcom
     client.check_role_deletion(role).await?;
     let groups = client.groups_of_role(role).await?;
     // The groups stop one after the other, the users of a service before the service.
-    let global = Global { no_wait: session.global.plan, ..session.global.clone() };
+    let global = session.global.waiting();
     let waiting = Session { client: client.clone(), output: session.output, global: &global };
     for id in &groups {
         if client.group(id).await?.state() == GroupState::Offline {
