@@ -7,6 +7,7 @@
 mod application_data;
 mod node_ids;
 mod objects;
+mod recreated;
 #[cfg(test)]
 mod tests;
 
@@ -69,7 +70,7 @@ impl Client {
     /// From functional level 3 on, the configuration is restored in one transaction, unless it is too large for one.
     /// A restore that fails later can be repeated.
     pub async fn restore(&self, file: &[u8], force: bool) -> Result<Restored, Refusal> {
-        let (target, current) = (parse_backup(file)?, parse_backup(&self.backup().await?)?);
+        let (mut target, current) = (parse_backup(file)?, parse_backup(&self.backup().await?)?);
         // The instance changes when quorum is forced or the cluster is rebuilt, but the ids of its objects do not.
         let origin = |backup: &Backup| backup.hive.value("", api::keys::CLUSTER_NAME_RESOURCE).cloned();
         if target.instance != current.instance && origin(&target) != origin(&current) {
@@ -81,6 +82,7 @@ impl Client {
                 Refusal::new(Win32Code::ERROR_INVALID_PARAMETER, message).next("quorate cluster rebuild FILE --help")
             );
         }
+        target.hive = recreated::with_current_ids(&target.hive, &current.hive);
         let difference = objects::Difference::between(&current.hive, &target.hive);
         if !force {
             difference.check_same_objects()?;
@@ -128,7 +130,7 @@ fn plan_restore(
     owner: NodeId,
     new_id: &mut dyn FnMut() -> Guid,
 ) -> Result<(Vec<Command>, RestorePlan), Refusal> {
-    let backup = node_ids::translate(&api::new_ids::renumbered(backup, missing, &mut *new_id), current);
+    let backup = node_ids::translate(&recreated::with_new_ids(backup, missing, new_id), current);
     let steps = config_file::plan_steps(current, &config_file::restored_config(current, &backup)?, owner, new_id);
     Ok((steps.into_iter().map(|step| step.command).collect(), RestorePlan::new(current, &backup)))
 }
