@@ -12,6 +12,7 @@ mod commands;
 mod completion;
 mod connection;
 mod demo_web;
+mod detach;
 mod dev;
 mod exit_status;
 mod input;
@@ -61,6 +62,14 @@ fn main() -> ExitCode {
         Command::Dev(dev) => dev::run(&dev, &output),
         Command::Completions { shell } => man_pages::print_completions(shell),
         Command::Man { dir } => man_pages::write_man_pages(&dir),
+        command if command.has_several_changes() && !cli.global.plan && !cli.global.dry_run => {
+            match detach::fork_worker() {
+                Ok(Some(status)) => return status,
+                Ok(None) => commands::run(command, &cli.global, &output.ignoring_closed_stdout())
+                    .and_then(|outcome| output.print_outcome(outcome)),
+                Err(failure) => Err(failure),
+            }
+        }
         command => commands::run(command, &cli.global, &output).and_then(|outcome| output.print_outcome(outcome)),
     };
     match result {

@@ -39,10 +39,14 @@ impl Client {
             match self.execute(step).await {
                 Ok(Reply::Done) => {}
                 Ok(other) => reply = other,
-                Err(refusal) => {
+                Err(mut refusal) => {
+                    let mut failed_deletion = None;
                     for undo in steps[..index].iter().rev().filter_map(deletion_of) {
-                        // The first refusal says what is wrong, and what is left shows in the lists.
-                        drop(self.execute(&undo).await);
+                        failed_deletion = self.execute(&undo).await.err().or(failed_deletion);
+                    }
+                    if let Some(failed) = failed_deletion {
+                        let cause = refusal.message.trim_end_matches('.');
+                        refusal.message = format!("{cause}; what was created could not be deleted: {}", failed.message);
                     }
                     return Err(refusal);
                 }

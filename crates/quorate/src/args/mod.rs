@@ -359,6 +359,19 @@ impl Command {
     pub(crate) fn has_own_dry_run(&self) -> bool {
         matches!(self, Command::Apply(_) | Command::Revert(_) | Command::Role(workloads::role::RoleCommand::Create(_)))
     }
+
+    /// Returns whether the command waits for something outside the cluster database between two changes.
+    pub(crate) fn has_several_changes(&self) -> bool {
+        use storage::volume::VolumeCommand;
+        use workloads::role::{RoleCommand, RoleKind};
+        match self {
+            Command::Role(RoleCommand::Create(RoleKind::VirtualMachine(machine))) => machine.domain.is_some(),
+            Command::Volume(VolumeCommand::Add { .. } | VolumeCommand::Remove { .. })
+            | Command::Quorum(topology::quorum::QuorumCommand::Set(_))
+            | Command::Web { command: Some(web::WebCommand::Enable(_)), .. } => true,
+            _ => false,
+        }
+    }
 }
 
 /// Parses a duration such as `30`, `30s`, `500ms`, `5m` or `1h`.

@@ -127,6 +127,11 @@ impl ChangeView {
         let non_empty = |text: &String| (!text.is_empty()).then(|| text.clone());
         let requester = change.requester.as_ref();
         let account = requester.and_then(|requester| non_empty(&requester.account));
+        let mut objects = Vec::from_iter(changed_objects.iter().map(ChangedObjectView::from));
+        for value in objects.iter_mut().filter(|object| object.kind == "cluster").flat_map(|object| &mut object.values)
+        {
+            value.text = with_account_names(&value.text, names);
+        }
         ChangeView {
             number: change.number,
             time: time.map(|time| format!("{time:.3}")).unwrap_or_default(),
@@ -134,9 +139,22 @@ impl ChangeView {
             machine: requester.and_then(|requester| non_empty(&requester.machine)),
             reason: change.reason.as_ref().map(ToString::to_string),
             cut: change.is_cut,
-            objects: changed_objects.iter().map(ChangedObjectView::from).collect(),
+            objects,
         }
     }
+}
+
+/// Replaces the SIDs in an access list by the names of their accounts.
+fn with_account_names(text: &str, names: &AccountNames) -> String {
+    let is_separator = |it: char| !it.is_ascii_alphanumeric() && it != '-';
+    let name = |piece: &str| {
+        let word = piece.trim_end_matches(is_separator);
+        match word.parse() {
+            Ok(sid) if word.starts_with("S-1-") => names.of(&sid) + &piece[word.len()..],
+            _ => piece.to_owned(),
+        }
+    };
+    text.split_inclusive(is_separator).map(name).collect()
 }
 
 /// A property in which `search` has found its text.

@@ -141,6 +141,11 @@ async fn failed_output(session: &Session<'_>, run: &UpdateRun) -> Option<String>
     let node = run.pending.first().filter(|_| !run.error.is_empty())?.clone();
     let resource_type = generic_application::TYPE.name.into();
     let request = ControlResourceRequest { resource_type, node, code: GET_UPDATE_OUTPUT, ..Default::default() };
-    let reply = tokio::time::timeout(OUTPUT_TIMEOUT, session.client.control_resource(request)).await.ok()?.ok()?;
-    (reply.code == 0).then(|| String::from_utf8_lossy(&reply.output).into_owned())
+    let why = match tokio::time::timeout(OUTPUT_TIMEOUT, session.client.control_resource(request)).await {
+        Ok(Ok(reply)) => return (reply.code == 0).then(|| String::from_utf8_lossy(&reply.output).into_owned()),
+        Ok(Err(refusal)) => refusal.message,
+        Err(_) => "the node does not answer".into(),
+    };
+    session.output.warn(&format!("the output of the failed step cannot be read: {why}"));
+    None
 }

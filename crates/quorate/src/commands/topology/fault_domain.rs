@@ -7,8 +7,9 @@ use crate::exit_status::Failure;
 use crate::outcome::Outcome;
 use crate::render;
 use crate::view::FaultDomainView;
-use client::{Object, PropertyChange, PropertyScope, Reply};
+use client::{Command, Object, PropertyChange, PropertyScope, Reply};
 use model::Value;
+use proto::command::types::FaultDomainCommand;
 
 pub(crate) async fn run(session: &Session<'_>, command: Arguments) -> Result<Outcome, Failure> {
     let client = &session.client;
@@ -33,15 +34,17 @@ pub(crate) async fn run(session: &Session<'_>, command: Arguments) -> Result<Out
                 Some(PropertyChange { name: property.into(), value: Some(Value::Sz(text?)) })
             });
             let changes: Vec<PropertyChange> = texts.collect();
+            let mut steps = Vec::new();
             if !changes.is_empty() {
-                client.set_properties(Object::FaultDomain(&domain), PropertyScope::Common, changes).await?;
+                steps.push(Object::FaultDomain(&domain).set_properties_command(PropertyScope::Common, changes));
             }
             if parent.is_some() || no_parent {
-                client.move_fault_domain(&domain, parent.as_deref()).await?;
+                steps.push(Command::FaultDomain(FaultDomainCommand::SetParent { domain: domain.clone(), parent }));
             }
-            if let Some(name) = &name {
-                client.rename_fault_domain(&domain, name).await?;
+            if let Some(name) = name.clone() {
+                steps.push(Command::FaultDomain(FaultDomainCommand::Rename { domain: domain.clone(), name }));
             }
+            client.execute_all(steps).await?;
             show(session, name.as_deref().unwrap_or(&domain)).await
         }
     }

@@ -2,12 +2,13 @@
 
 use super::super::Session;
 use crate::args::workloads::group_set::{GroupDependencyChange, GroupSetCommand as Arguments, SetDependencyChange};
-use crate::commands::properties;
+use crate::commands::{new_id, properties};
 use crate::exit_status::Failure;
 use crate::outcome::Outcome;
 use crate::render;
 use crate::view::{GroupSetView, GroupView};
-use client::{GroupDependency, Object};
+use client::{GroupDependency, Object, Reply};
+use model::GroupSetId;
 use proto::command::Command;
 use proto::command::types::GroupSetCommand;
 
@@ -29,14 +30,13 @@ pub(crate) async fn run(session: &Session<'_>, command: Arguments) -> Result<Out
             session.apply_change(client.rename_group_set(&set, &name), sentence).await
         }
         Arguments::Add { set, groups } => {
-            let sentence = format!("Added group {} to group set {set}", groups.join(", "));
-            let add = |group| Command::GroupSet(GroupSetCommand::AddGroup { set: set.clone(), group });
-            session.apply_change(client.execute_all(groups.into_iter().map(add).collect()), sentence).await
+            let add = |group| GroupSetCommand::AddGroup { set: set.clone(), group };
+            change_members(session, &groups, add, |group| format!("Added group {group} to group set {set}")).await
         }
         Arguments::Remove { set, groups } => {
-            let sentence = format!("Removed group {} from group set {set}", groups.join(", "));
-            let remove = |group| Command::GroupSet(GroupSetCommand::RemoveGroup { set: set.clone(), group });
-            session.apply_change(client.execute_all(groups.into_iter().map(remove).collect()), sentence).await
+            let remove = |group| GroupSetCommand::RemoveGroup { set: set.clone(), group };
+            change_members(session, &groups, remove, |group| format!("Removed group {group} from group set {set}"))
+                .await
         }
         Arguments::Set { set, properties: assignments } => {
             properties::set(session, Object::GroupSet(&set), &assignments, &format!("group set {set}")).await
@@ -44,6 +44,20 @@ pub(crate) async fn run(session: &Session<'_>, command: Arguments) -> Result<Out
         Arguments::Properties { set, which } => properties::list(session, Object::GroupSet(&set), which).await,
         Arguments::Depend { set, change } => depend(session, &set, change).await,
     }
+}
+
+/// Makes one change, but prints one result for each group, which scripts expect.
+async fn change_members(
+    session: &Session<'_>,
+    groups: &[String],
+    step: impl Fn(String) -> GroupSetCommand,
+    sentence: impl Fn(&str) -> String,
+) -> Result<Outcome, Failure> {
+    session.client.execute_all(groups.iter().cloned().map(step).map(Command::GroupSet).collect()).await?;
+    let mut outcomes = Vec::from_iter(groups.iter().map(|group| Outcome::done(Reply::Done, sentence(group))));
+    let last = outcomes.pop().unwrap_or_default();
+    outcomes.into_iter().try_for_each(|outcome| session.output.print_outcome(outcome))?;
+    Ok(last)
 }
 
 async fn list(session: &Session<'_>) -> Result<Outcome, Failure> {
@@ -57,10 +71,10 @@ async fn show(session: &Session<'_>, set: &str) -> Result<Outcome, Failure> {
 }
 
 async fn create(session: &Session<'_>, name: &str, groups: Vec<String>) -> Result<Outcome, Failure> {
-    let id = session.client.create_group_set(name).await?;
-    for group in groups {
-        session.client.add_to_group_set(&id.to_string(), &group).await?;
-    }
+    let id = GroupSetId(new_id());
+    let add = |group| GroupSetCommand::AddGroup { set: id.to_string(), group };
+    let steps = [GroupSetCommand::Create { id, name: name.into() }].into_iter().chain(groups.into_iter().map(add));
+    session.client.execute_all(steps.map(Command::GroupSet).collect()).await?;
     show(session, &id.to_string()).await
 }
 

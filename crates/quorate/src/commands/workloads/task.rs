@@ -128,7 +128,9 @@ async fn set(session: &Session<'_>, task: ResourceView, assignments: Vec<Assignm
         }
         // A paused node, for example, starts nothing.
         let restart = Command::Resource(ResourceCommand::Restart { resource: task.id.clone() });
-        if session.client.check(&restart).await.is_err() {
+        if let Err(refusal) = session.client.check(&restart).await {
+            let why = refusal.message.trim_end_matches('.');
+            session.output.warn(&format!("task {} keeps its old settings until it restarts: {why}", task.name));
             return Ok(Outcome::done(Reply::Stored, format!("Changed task {}", task.name)));
         }
         drop(super::resource::restart(session, &task.id).await.map_err(Failure::after_changes)?);

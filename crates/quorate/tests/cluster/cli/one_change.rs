@@ -3,7 +3,8 @@
 use crate::support::bootstrap;
 use crate::support::shell::Shell;
 
-const CREATING: [&str; 5] = [
+const CREATING: [&str; 6] = [
+    "group-set create Tier --group Spare",
     "role create application Shop --command 'sleep 1000' --address 10.1.0.9 --network-name shop --offline RestartDelay=7",
     "role create address Front --address 10.1.0.8 --check tcp:localhost:1 --command 'sleep 1000' --offline",
     "role create database DB --replicas 2 --address 10.1.0.7 --read-address 10.1.0.6 --offline",
@@ -41,12 +42,48 @@ fn killed_command_leaves_all_or_nothing() {
 }
 
 #[test]
+fn killed_change_of_the_witness_is_completed() {
+    let dir = tempfile::tempdir().unwrap();
+    let services = bootstrap(dir.path(), 2);
+    let sh = Shell(&services);
+    let share = dir.path().join("share");
+    std::fs::create_dir(&share).unwrap();
+    let command = format!("quorate quorum set --file-share {}", share.display());
+    let (nothing, started) = (sh.ok("quorate export"), std::time::Instant::now());
+    sh.ok(&command);
+    let (seconds, mut random) = (started.elapsed().as_secs_f64(), fastrand::Rng::with_seed(59));
+    for _ in 0..6 {
+        sh.ok("quorate quorum set --none");
+        assert_eq!(sh.ok("quorate export"), nothing);
+        // `cat` ends when the last process of the command has.
+        sh.run(&format!("timeout --signal KILL {:.3} {command} | cat", 0.001 + seconds * random.f64()));
+        let has_resource = sh.ok("quorate resource list").contains("File Share Witness");
+        assert_eq!(sh.ok("quorate quorum show").contains(share.to_str().unwrap()), has_resource);
+    }
+}
+
+#[test]
+fn backup_is_restored_twice() {
+    let dir = tempfile::tempdir().unwrap();
+    let services = bootstrap(dir.path(), 1);
+    let sh = Shell(&services);
+    let file = dir.path().join("backup").display().to_string();
+    sh.ok(&format!("quorate {}; quorate cluster backup {file}", CREATING[1]));
+    let saved = sh.ok("quorate export");
+    sh.ok(&format!("quorate role delete Shop; quorate cluster restore {file} --force"));
+    sh.ok(&format!("quorate resource set Shop RestartDelay=9; quorate cluster restore {file}"));
+    assert_eq!(sh.ok("quorate export"), saved);
+    sh.ok("quorate role delete Shop; quorate group create Shop");
+    sh.fails(&format!("quorate cluster restore {file} --force"), "another one was created with the same name");
+}
+
+#[test]
 fn role_is_listed_restarted_and_deleted_as_a_whole() {
     let dir = tempfile::tempdir().unwrap();
     let services = bootstrap(dir.path(), 2);
     let sh = Shell(&services);
     let empty = sh.ok("quorate export");
-    sh.ok(&format!("quorate {}; quorate {}", CREATING[1], CREATING[2]));
+    sh.ok(&format!("quorate {}; quorate {}", CREATING[2], CREATING[3]));
     sh.ok("quorate role create application Shop --command 'sleep 1000'");
     let roles = sh.json("quorate role list");
     let mut names = Vec::from_iter(roles.as_array().unwrap().iter().map(|role| role["name"].as_str().unwrap()));
@@ -80,7 +117,8 @@ fn failed_task_is_a_problem_until_it_succeeds() {
     sh.fails("quorate task run dump", "exit status 3");
     sh.fails("quorate status --check", "its last run");
     sh.prints("quorate task set dump --command true --schedule @monthly", "@monthly");
-    sh.ok("quorate task run dump; quorate status --check");
+    sh.ok("quorate task run dump; quorate status --check; quorate node pause n1");
+    sh.prints("quorate task set dump --schedule @daily 2>&1", "keeps its old settings until it restarts");
 }
 
 #[test]
@@ -88,7 +126,9 @@ fn revoked_token_is_not_revived() {
     let dir = tempfile::tempdir().unwrap();
     let services = bootstrap(dir.path(), 1);
     let sh = Shell(&services);
-    sh.ok("quorate access token deploy full; quorate access remove key:deploy");
+    sh.ok("quorate access token deploy full");
+    sh.prints("quorate history", "key:deploy full");
+    sh.ok("quorate access remove key:deploy");
     sh.prints("quorate history", " full]");
     sh.fails("quorate revert last", "stays revoked");
 }

@@ -102,6 +102,7 @@ const ALLOWED: &[(&str, &[&str])] = &[
         "quorate",
         &[
             "os",
+            "sys",
             "model",
             "replication",
             "postgresql",
