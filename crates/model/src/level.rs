@@ -59,6 +59,8 @@ pub enum Feature {
     SecretsInTransactions,
     /// Every node refuses a token that has expired.
     TokenExpiry,
+    /// The record of a database has the details of its replicas' reports, and decides on them (policies 35.9 to 35.15).
+    ReplicaDetails,
 }
 
 impl Feature {
@@ -77,7 +79,8 @@ impl Feature {
             | Feature::RollingUpdates
             | Feature::RestartHealthGate
             | Feature::SecretsInTransactions
-            | Feature::TokenExpiry => Version::FOURTH,
+            | Feature::TokenExpiry
+            | Feature::ReplicaDetails => Version::FOURTH,
         }
     }
 }

@@ -13,6 +13,11 @@ pub mod streaming;
 use serde::{Deserialize, Serialize};
 use std::collections::{BTreeMap, BTreeSet};
 
+/// Keeps a member out of the JSON until it is used, so that older programs store the same bytes.
+fn is_default<T: Default + PartialEq>(value: &T) -> bool {
+    *value == T::default()
+}
+
 /// The ID of a node.
 pub type Node = u32;
 
@@ -30,6 +35,10 @@ pub enum Change {
     /// An administrator accepts that commits may be lost.
     Force {
         node: Option<Node>,
+    },
+    /// An administrator wants the data of a replica replaced by a base backup. Needs functional level 4.
+    Rebuild {
+        node: Node,
     },
     StepDone {
         step: u64,
@@ -51,6 +60,8 @@ pub struct Facts {
     /// The node to which the role is moving.
     pub successor: Option<Node>,
     pub policy: streaming::CommitPolicy,
+    /// Whether every node knows the members that functional level 4 has added to the record.
+    pub has_details: bool,
 }
 
 #[derive(Clone, Copy, Debug)]
@@ -83,6 +94,10 @@ pub enum Obstacle {
     NotStreaming,
     NoUsableData,
     FarBehind,
+    /// Its replay lags by more than the limit, or it takes no connections.
+    Lagging,
+    /// This replica has more of the log, but cannot send it.
+    BehindClosedReplica(Node),
     CopiesStarting,
     NoScore,
     PromotionFailed,
@@ -125,6 +140,7 @@ impl Record {
         match self {
             _ if self.serving() == Some(node) => Candidacy::Outranked(1),
             Record::Streaming(record) if !record.is_readable(node) => Candidacy::Impossible(Obstacle::NotStreaming),
+            Record::Streaming(record) if record.is_lagging(node) => Candidacy::Impossible(Obstacle::Lagging),
             _ => Candidacy::Best,
         }
     }

@@ -3,7 +3,7 @@
 use crate::streaming::Instruction;
 use crate::{Change, Node, promotable};
 use serde::{Deserialize, Serialize};
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 
 #[derive(Clone, Debug, Serialize, Deserialize)]
 pub struct Request {
@@ -31,6 +31,34 @@ pub struct Assignment {
     pub upstream_hosts: Vec<String>,
     pub settings: Vec<String>,
     pub client_authentication: Vec<String>,
+    /// `None` from an older service, and in what an older replica sends back.
+    #[serde(default)]
+    pub context: Option<Context>,
+}
+
+/// What a replica has to know besides its role.
+#[derive(Clone, PartialEq, Eq, Default, Debug, Serialize, Deserialize)]
+#[serde(default)]
+pub struct Context {
+    /// An administrator may stop and start the server.
+    pub is_in_maintenance: bool,
+    /// There has never been a primary, and the first may continue the timeline of adopted data.
+    pub is_adopting: bool,
+    /// The ID of data that an administrator has given up.
+    pub discard: Option<u64>,
+    /// Where this replica's disks were last mounted.
+    pub mount_points: BTreeSet<String>,
+    /// The latest timelines whose primaries have confirmed nothing, and may have archived nothing.
+    pub abandoned_timelines: Vec<u32>,
+    /// With 0, there is no limit.
+    pub replay_lag_max_ms: u32,
+}
+
+impl Assignment {
+    /// Compares only what the replica that has sent `known` can read.
+    pub fn is_known_as(&self, known: &Assignment) -> bool {
+        *known == Assignment { context: known.context.as_ref().and(self.context.clone()), ..self.clone() }
+    }
 }
 
 /// The cluster as a promotable agent sees it.

@@ -57,6 +57,16 @@ pub fn containing<'a>(mounts: &'a [Mount], path: &Path) -> Option<&'a Mount> {
     mounts.iter().filter(|mount| path.starts_with(&mount.point)).max_by_key(|mount| mount.point.components().count())
 }
 
+/// Returns the mount points in the text of `/etc/fstab`.
+pub fn fstab_points(table: &[u8]) -> Vec<PathBuf> {
+    let point = |line: &[u8]| {
+        let mut fields = line.split(u8::is_ascii_whitespace).filter(|field| !field.is_empty());
+        fields.next().filter(|device| !device.starts_with(b"#"))?;
+        Some(unescape(fields.next()?).into())
+    };
+    table.split(|byte| *byte == b'\n').filter_map(point).collect()
+}
+
 fn parse_line(line: &[u8]) -> Option<Mount> {
     let fields: Vec<&[u8]> = line.split(|byte| *byte == b' ').collect();
     let [id, _parent, major_minor, root, point, options, rest @ ..] = &fields[..] else { return None };

@@ -17,6 +17,8 @@ pub struct ProcessStat {
     pub stopped: bool,
     /// The process was stopped by a debugger, which `strace` does at each system call.
     pub traced: bool,
+    /// It waits for an event, not for a disk.
+    pub sleeping: bool,
     pub parent: i32,
     pub group: i32,
     pub has_terminal: bool,
@@ -55,6 +57,7 @@ pub fn parse_stat(line: &[u8]) -> Option<ProcessStat> {
         exited: matches!(state, "Z" | "X" | "x"),
         stopped: matches!(state, "T" | "t"),
         traced: state == "t",
+        sleeping: state == "S",
         parent: fields.next()?.parse().ok()?,
         group: fields.next()?.parse().ok()?,
         has_terminal: fields.nth(1)? != "0",
@@ -157,7 +160,14 @@ mod tests {
     #[test]
     fn name_may_contain_any_byte() {
         let line = b"42 (a) b\n(\xd0) S 7 41 41 0 -1 4194304 1 0 0 0 0 0 0 0 20 0 1 0 123456 9 8 7\n";
-        let expected = ProcessStat { pid: 42, parent: 7, group: 41, start_time: 123_456, ..ProcessStat::default() };
+        let expected = ProcessStat {
+            pid: 42,
+            parent: 7,
+            group: 41,
+            start_time: 123_456,
+            sleeping: true,
+            ..ProcessStat::default()
+        };
         assert_eq!(parse_stat(line), Some(expected));
         assert_eq!([parse_stat(b"42 (x"), parse_stat(b"")], [None, None]);
     }

@@ -1,7 +1,9 @@
 //! The properties of a replica that are fixed while it runs, and the switch to its user.
 
 use crate::error::{Error, Result, WithPath};
+use crate::mounts::check_mounted;
 use nix::unistd::{User, geteuid, getgrouplist};
+use replication::request::Context;
 use rustix::thread::{Gid, Uid, set_thread_groups, set_thread_res_gid, set_thread_res_uid};
 use std::ffi::CString;
 use std::fs::{self, DirBuilder, File, TryLockError};
@@ -44,7 +46,8 @@ impl Config {
 
     /// Creates the directories, and gives the calling thread the rights of the server's user. Root must not follow the
     /// links in that user's files, but the other threads need root's rights to reach the service.
-    pub fn enter_user(&self) -> Result<()> {
+    pub fn enter_user(&self, context: Option<&Context>) -> Result<()> {
+        check_mounted(&self.data_directory, context)?;
         let user = User::from_name(&self.user).ok().flatten().ok_or_else(|| Error::NoUser(self.user.clone()))?;
         for path in [&self.data_directory, &self.local_directory()] {
             create_for(&user, path).with_path(path)?;

@@ -3,6 +3,8 @@
 use crate::Config;
 use crate::data_directory::{read_if_present, write, write_durably};
 use crate::error::Result;
+use crate::server::Mode;
+use crate::slots::slot_name;
 use base64::prelude::{BASE64_STANDARD, Engine};
 use replication::Node;
 use replication::streaming::Quorum;
@@ -25,19 +27,45 @@ const DEFAULTS: [(&str, &str); 6] = [
 ];
 
 /// These are on the command line, which not even ALTER SYSTEM overrides.
-const FIXED: [&str; 10] = [
+const FIXED: [&str; 5] = [
     "fsync=on",
     "full_page_writes=on",
-    "hot_standby=on",
-    "recovery_min_apply_delay=0",
-    "recovery_target_timeline=latest",
     // A primary that restarted by itself would show commits that no standby has.
     "restart_after_crash=off",
-    "restore_command=",
     "ssl=on",
-    "synchronous_commit=on",
     "wal_log_hints=on",
 ];
+
+/// A replica gets its log only from other replicas, and replays all of it, whatever an earlier restore has left in its files.
+const NO_ARCHIVE_RECOVERY: [&str; 8] = [
+    "recovery_min_apply_delay=0",
+    "recovery_target=",
+    "recovery_target_lsn=",
+    "recovery_target_name=",
+    "recovery_target_time=",
+    "recovery_target_timeline=latest",
+    "recovery_target_xid=",
+    "restore_command=",
+];
+
+/// Nothing of a restored database reaches the archive until an administrator has accepted it.
+const RESTORE: [&str; 3] = ["archive_command=", "listen_addresses=", "recovery_target_action=promote"];
+
+/// With these, PostgreSQL 17 and later copy logical slots to the standbys.
+const SLOT_SYNCHRONIZATION: [(&str, &str); 2] = [("hot_standby_feedback", "on"), ("sync_replication_slots", "on")];
+
+pub(crate) const ALTER_SYSTEM_FILE: &str = "postgresql.auto.conf";
+pub(crate) const LAST_WORKING_FILE: &str = "last-working.conf";
+
+/// What the main file has besides the settings of the role.
+#[derive(Clone, Copy, PartialEq, Eq, Default)]
+pub(crate) struct Variant {
+    /// It includes the last configuration that worked, instead of the administrator's file and the property Settings.
+    pub is_last_working: bool,
+    pub synchronizes_slots: bool,
+    /// Segments have hard links in the backlog of the archive.
+    pub has_backlog: bool,
+}
 
 /// The settings that change with the server's role.
 #[derive(Clone, PartialEq, Eq)]
@@ -45,11 +73,18 @@ pub(crate) struct RoleSettings {
     pub primary_conninfo: String,
     pub slot: String,
     pub standby_names: String,
+    /// Logical replication gets nothing that these slots' standbys lack, because a failover could take it back.
+    pub standby_slots: String,
 }
 
 impl RoleSettings {
     pub fn detached() -> RoleSettings {
-        RoleSettings { primary_conninfo: String::new(), slot: String::new(), standby_names: NOBODY.into() }
+        RoleSettings {
+            primary_conninfo: String::new(),
+            slot: String::new(),
+            standby_names: NOBODY.into(),
+            standby_slots: String::new(),
+        }
     }
 
     pub fn primary(quorum: &Quorum, term: u64) -> RoleSettings {
@@ -59,7 +94,8 @@ impl RoleSettings {
             required if required > names.len() => NOBODY.into(),
             required => format!("ANY {required} ({})", names.join(", ")),
         };
-        RoleSettings { standby_names, ..RoleSettings::detached() }
+        let standby_slots = Vec::from_iter(quorum.standbys.iter().map(|node| slot_name(*node))).join(",");
+        RoleSettings { standby_names, standby_slots, ..RoleSettings::detached() }
     }
 }
 
@@ -73,7 +109,7 @@ pub(crate) fn quote(value: &str) -> String {
     format!("'{}'", value.replace('\\', "\\\\").replace('\'', "\\'"))
 }
 
-fn lines<'a>(settings: impl IntoIterator<Item = (&'a str, &'a str)>) -> String {
+pub(crate) fn lines<'a>(settings: impl IntoIterator<Item = (&'a str, &'a str)>) -> String {
     settings
         .into_iter()
         .flat_map(|(name, value)| [name.into(), " = ".into(), quote(value), "\n".into()])
@@ -119,7 +155,7 @@ impl Config {
         write_durably(&directory.join("server.crt"), &pem("CERTIFICATE", identity.cert.der()))
     }
 
-    pub(crate) fn fixed_settings(&self) -> Vec<String> {
+    pub(crate) fn fixed_settings(&self, mode: Mode, version: u32) -> Vec<String> {
         let may_use_default = self.has_default_socket
             && rustix::fs::access(DEFAULT_SOCKET_DIRECTORY, rustix::fs::Access::WRITE_OK).is_ok();
         let default_socket = if may_use_default { format!(",{DEFAULT_SOCKET_DIRECTORY}") } else { String::new() };
@@ -131,7 +167,12 @@ impl Config {
             format!("port={}", self.port),
             format!("unix_socket_directories=\"{}\"{default_socket}", self.local_directory().display()),
         ];
-        own.into_iter().chain(FIXED.map(String::from)).collect()
+        let mut fixed = FIXED.to_vec();
+        fixed.push(if matches!(mode, Mode::Standby | Mode::Primary) { "hot_standby=on" } else { "hot_standby=off" });
+        fixed.extend(if mode == Mode::Restore { &RESTORE[..] } else { &NO_ARCHIVE_RECOVERY });
+        fixed.extend((mode == Mode::Restore && version >= 15).then_some("archive_library="));
+        fixed.extend((version < 16).then_some("promote_trigger_file="));
+        own.into_iter().chain(fixed.into_iter().map(String::from)).collect()
     }
 
     /// Debian keeps the configuration of /var/lib/postgresql/15/main in /etc/postgresql/15/main.
@@ -142,34 +183,44 @@ impl Config {
         self.config_file.clone().or(debian).unwrap_or(own)
     }
 
-    pub(crate) fn write_main_file(&self, role: &RoleSettings) -> Result<()> {
+    pub(crate) fn write_main_file(&self, role: &RoleSettings, variant: Variant) -> Result<()> {
         let managed = [
             ("primary_conninfo", &*role.primary_conninfo),
             ("primary_slot_name", &role.slot),
             ("synchronous_standby_names", &role.standby_names),
         ];
         self.remove_overrides(&managed.map(|(name, _)| name))?;
-        let (certificate, key, included) =
-            (self.local_file("server.crt"), self.local_file("server.key"), self.administrators_file());
-        let included = included.to_string_lossy();
-        let base = [
-            ("ssl_cert_file", &*certificate),
-            ("ssl_key_file", &key),
-            ("include", &included),
-            ("listen_addresses", "*"),
-            ("include_if_exists", "settings.conf"),
-        ];
+        let (certificate, key) = (self.local_file("server.crt"), self.local_file("server.key"));
+        let mut text = lines(DEFAULTS.into_iter().chain([("ssl_cert_file", &*certificate), ("ssl_key_file", &key)]));
+        if variant.synchronizes_slots {
+            text +=
+                &lines(SLOT_SYNCHRONIZATION.into_iter().chain([("synchronized_standby_slots", &*role.standby_slots)]));
+        }
+        text += &match variant.is_last_working {
+            true => lines([("listen_addresses", "*"), ("include", LAST_WORKING_FILE)]),
+            false => self.includes(),
+        };
         // A reader's query must not hold up the replay that a failover waits for.
         let delays = [("max_standby_archive_delay", "0"), ("max_standby_streaming_delay", "0")]
             .into_iter()
             .filter(|_| role.primary_conninfo.is_empty());
-        let text = lines(DEFAULTS.into_iter().chain(base).chain(managed).chain(delays));
+        text += &lines(managed.into_iter().chain(delays).chain(variant.has_backlog.then_some(("wal_recycle", "off"))));
         write(&self.local_directory().join("postgresql.conf"), &format!("# Generated by Quorate.\n{text}"))
+    }
+
+    /// Returns the lines that include the administrator's file and the property Settings.
+    pub(crate) fn includes(&self) -> String {
+        let file = self.administrators_file();
+        lines([
+            ("include", &*file.to_string_lossy()),
+            ("listen_addresses", "*"),
+            ("include_if_exists", "settings.conf"),
+        ])
     }
 
     /// The file of ALTER SYSTEM is read last, and `pg_rewind` copies it from the primary.
     fn remove_overrides(&self, names: &[&str]) -> Result<()> {
-        let path = self.data_directory.join("postgresql.auto.conf");
+        let path = self.data_directory.join(ALTER_SYSTEM_FILE);
         let old = read_if_present(&path)?;
         let is_override = |line: &str| names.iter().any(|name| line.trim_start().to_lowercase().starts_with(name));
         let new: String = old.split_inclusive('\n').filter(|line| !is_override(line)).collect();

@@ -12,7 +12,7 @@ use tokio_postgres::{Client, NoTls, SimpleQueryMessage, SimpleQueryRow};
 /// The session never waits for a standby, whatever the defaults of the database are.
 const OPTIONS: &str = "-c synchronous_commit=local -c search_path=pg_catalog -c statement_timeout=0 -c idle_session_timeout=0 \
     -c default_transaction_read_only=off -c default_transaction_isolation=read\\ committed -c log_statement=none \
-    -c log_min_duration_statement=-1";
+    -c log_min_duration_statement=-1 -c lock_timeout=1s -c session_preload_libraries= -c local_preload_libraries=";
 
 #[derive(Clone)]
 pub(crate) struct Endpoint {

@@ -1,22 +1,22 @@
-//! The data directory: whether it is complete, whether it was replaced, and how it is replaced safely.
+//! The data directory: whether it is complete, whether it was replaced, and which other directories belong to it.
 
 use crate::Config;
 use crate::error::{Error, Result, WithPath};
 use os::Durability::{Durable, Volatile};
-use std::fs::{self, Permissions};
+use std::fs;
 use std::io::{self, ErrorKind};
-use std::os::unix::fs::{MetadataExt, PermissionsExt};
+use std::os::unix::fs::MetadataExt;
 use std::path::{Path, PathBuf};
 use std::time::UNIX_EPOCH;
 
-/// New data is built in this subdirectory. While it exists, everything beside it counts as deleted.
-const STAGING: &str = "quorate.incomplete";
+/// While this subdirectory exists, everything beside it counts as deleted.
+pub(crate) const DISCARDED: &str = "quorate.incomplete";
 
 #[derive(Clone)]
 pub(crate) struct DataDirectory {
     pub path: PathBuf,
     /// Has the ID of data that is being rewound. It is outside, because `pg_rewind` deletes unknown files.
-    rewind_marker: PathBuf,
+    pub rewind_marker: PathBuf,
 }
 
 impl DataDirectory {
@@ -28,13 +28,18 @@ impl DataDirectory {
     pub fn has_data(&self) -> Result<bool> {
         let names = file_names(&self.path)?;
         let has = |name: &str| names.iter().any(|found| found == name);
-        if names.is_empty() || has(STAGING) {
+        if names.is_empty() || has(DISCARDED) {
             return Ok(false);
         }
         if !has("PG_VERSION") {
             return Err(Error::NotEmpty(self.path.clone()));
         }
         Ok(read_if_present(&self.rewind_marker)? != self.id()?.to_string())
+    }
+
+    /// Returns `None` if there is no database, or only the remains of one.
+    pub fn usable_id(&self) -> Result<Option<u64>> {
+        if self.has_data()? { self.id().map(Some) } else { Ok(None) }
     }
 
     /// PostgreSQL only ever overwrites its control file, so a new inode means that the files were restored.
@@ -49,15 +54,20 @@ impl DataDirectory {
         Ok(read_if_present(&self.path.join("PG_VERSION"))?.trim().into())
     }
 
-    /// Removes the lock file of a server that was killed, whose process ID may belong to something else by now.
-    pub fn claim(&self) -> Result<()> {
-        let lock = self.path.join("postmaster.pid");
-        let pid = read_if_present(&lock)?.lines().next().unwrap_or_default().trim_start_matches('-').to_owned();
+    /// Returns the process ID in the lock file, if that is still a server of this directory.
+    pub fn running_server(&self) -> Result<Option<i32>> {
+        let lock = read_if_present(&self.path.join("postmaster.pid"))?;
+        let Ok(pid) = lock.lines().next().unwrap_or_default().trim_start_matches('-').parse() else { return Ok(None) };
         let own = self.path.canonicalize().with_path(&self.path)?;
         let is_server = read_if_present(Path::new(&format!("/proc/{pid}/comm")))?.starts_with("post");
         let works_here = fs::read_link(format!("/proc/{pid}/cwd"))
             .map_or_else(|error| error.kind() != ErrorKind::NotFound, |cwd| cwd == own);
-        if is_server && works_here { Err(Error::InUse(pid)) } else { remove(&lock) }
+        Ok((is_server && works_here).then_some(pid))
+    }
+
+    /// Removes the lock file of a server that was killed, whose process ID may belong to something else by now.
+    pub fn claim(&self) -> Result<()> {
+        self.running_server()?.map_or_else(|| remove(&self.path.join("postmaster.pid")), |pid| Err(Error::InUse(pid)))
     }
 
     pub fn begin_rewind(&self) -> Result<()> {
@@ -68,35 +78,20 @@ impl DataDirectory {
         remove(&self.rewind_marker).and_then(|()| sync_parent(&self.rewind_marker))
     }
 
-    /// Deletes the data, and returns the empty directory in which to build the new one.
-    pub fn begin_replacement(&self) -> Result<PathBuf> {
-        let (staging, version) = (self.path.join(STAGING), self.version()?);
-        fs::set_permissions(&self.path, Permissions::from_mode(0o700)).with_path(&self.path)?;
-        fs::create_dir_all(&staging).with_path(&staging)?;
-        sync_parent(&staging)?;
-        for directory in [&self.path, &staging] {
-            let links = directory.join("pg_tblspc");
-            for tablespace in file_names_if_present(&links)?.iter().map(|name| links.join(name)) {
-                let own = file_names_if_present(&tablespace)?
-                    .into_iter()
-                    .filter(|name| name.starts_with(&format!("PG_{version}")));
-                own.map(|name| tablespace.join(name)).try_for_each(|path| remove(&path))?;
-            }
-            file_names(directory)?
-                .iter()
-                .filter(|name| *name != STAGING)
-                .try_for_each(|name| remove(&directory.join(name)))?;
-        }
-        self.finish_rewind().map(|()| staging)
+    /// Returns the locations of the tablespaces.
+    pub fn tablespaces(&self) -> Result<Vec<PathBuf>> {
+        let links = self.path.join("pg_tblspc");
+        Ok(file_names_if_present(&links)?.iter().filter_map(|name| fs::read_link(links.join(name)).ok()).collect())
     }
 
-    pub fn finish_replacement(&self) -> Result<()> {
-        let staging = self.path.join(STAGING);
-        for name in file_names(&staging)? {
-            fs::rename(staging.join(&name), self.path.join(&name)).with_path(&staging)?;
-        }
-        sync_parent(&staging)?;
-        remove(&staging).and_then(|()| sync_parent(&staging))
+    /// Returns the directory of the log if `pg_wal` is a link.
+    pub fn log_directory(&self) -> Option<PathBuf> {
+        Some(self.path.join(fs::read_link(self.path.join("pg_wal")).ok()?))
+    }
+
+    /// Returns the directories outside the data directory that belong to the database.
+    pub fn linked_directories(&self) -> Result<Vec<PathBuf>> {
+        Ok(self.tablespaces()?.into_iter().chain(self.log_directory()).collect())
     }
 }
 
@@ -107,7 +102,7 @@ pub(crate) fn file_names(directory: &Path) -> Result<Vec<String>> {
     names.collect::<io::Result<_>>().with_path(directory)
 }
 
-fn file_names_if_present(directory: &Path) -> Result<Vec<String>> {
+pub(crate) fn file_names_if_present(directory: &Path) -> Result<Vec<String>> {
     if directory.try_exists().with_path(directory)? { file_names(directory) } else { Ok(Vec::new()) }
 }
 
@@ -131,6 +126,6 @@ pub(crate) fn write_durably(path: &Path, text: &str) -> Result<()> {
     os::file::replace(path, text.as_bytes(), 0o600, Durable).with_path(path)
 }
 
-fn sync_parent(path: &Path) -> Result<()> {
+pub(crate) fn sync_parent(path: &Path) -> Result<()> {
     os::file::sync_parent(path).with_path(path)
 }

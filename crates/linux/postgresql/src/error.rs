@@ -20,8 +20,18 @@ pub enum Error {
     TooOld(String),
     #[error("{} is neither empty nor a data directory", .0.display())]
     NotEmpty(PathBuf),
+    #[error("nothing is mounted at {}, where its data belongs; mount the disk, or run `quorate replica rebuild`", .0.display())]
+    NotMounted(PathBuf),
+    #[error("{} is in the way of a tablespace; move it away, or run `quorate replica rebuild`", .0.display())]
+    ForeignTablespace(PathBuf),
+    #[error(
+        "it needs a new base backup, but has no room for that beside its old data; make room, or run `quorate replica rebuild`"
+    )]
+    NoRoom,
+    #[error("archive_command is empty, and a standby cannot use archive_library")]
+    NoArchiveCommand,
     #[error("a server that the cluster has not started uses its data directory, as process {0}; stop that first")]
-    InUse(String),
+    InUse(i32),
     #[error("another replica uses its data directory; if nodes share a file system, put {{node}} in DataDirectory")]
     Shared,
     #[error("{program} failed: {reason}")]

@@ -4,16 +4,24 @@
 //!
 //! Start reading at `supervisor`.
 
+mod archive;
 mod config;
 mod config_files;
 mod connection;
+pub mod control;
 mod data_directory;
 mod error;
+mod file_settings;
+mod mounts;
 mod programs;
+mod replacement;
+mod replay_lag;
 mod server;
+mod server_log;
 mod slots;
 mod supervisor;
 pub mod wal_files;
+pub mod wal_reader;
 
 pub use config::Config;
 pub use error::Error;

@@ -1,6 +1,8 @@
 //! Finds and runs the programs of PostgreSQL.
 
 use crate::Config;
+use crate::control::Control;
+use crate::data_directory::DataDirectory;
 use crate::error::{Error, Result, WithPath};
 use os::{Program, ProgramError};
 use rustix::process::{Pid, Signal, kill_process_group};
@@ -12,6 +14,7 @@ use tokio::process::Command;
 
 const VERSIONS: std::ops::Range<u32> = 14..100;
 
+#[derive(Clone)]
 pub(crate) struct Programs(PathBuf);
 
 /// Kills a program with its children, such as the second process of `pg_basebackup`, when a run is cancelled.
@@ -41,9 +44,20 @@ impl Programs {
     }
 
     pub fn command(&self, program: &str) -> Command {
-        let mut command = Command::new(self.0.join(program));
+        Programs::with_clean_environment(Command::new(self.0.join(program)))
+    }
+
+    pub fn shell(line: &str) -> Command {
+        let mut command = Programs::with_clean_environment(Command::new("/bin/sh"));
+        command.args(["-c", line]);
+        command
+    }
+
+    fn with_clean_environment(mut command: Command) -> Command {
         let is_private = |name: &str| {
-            name.starts_with("PG") || name.starts_with("QUORATE_PROPERTY_") || ["HOME", "LC_ALL"].contains(&name)
+            name.starts_with("PG")
+                || name.starts_with("QUORATE_PROPERTY_")
+                || ["HOME", "LANGUAGE", "LC_ALL"].contains(&name)
         };
         command.env_clear().envs(env::vars_os().filter(|(name, _)| !is_private(&name.to_string_lossy())));
         command.env("LC_MESSAGES", "C").current_dir("/").stdin(Stdio::null()).kill_on_drop(true);
@@ -59,6 +73,19 @@ impl Programs {
             }
             Err(error) => Err(Error::NotRun(error)),
         }
+    }
+
+    /// Returns the value of a setting with this configuration file, or the error in that file.
+    pub async fn configured_value(&self, data: &DataDirectory, file: &str, name: &str) -> Result<String> {
+        let data = data.path.to_string_lossy();
+        let arguments =
+            ["-C", name, "-D", &data, "-c", &format!("config_file={file}"), "-c", &format!("data_directory={data}")];
+        self.output("postgres", &arguments).await
+    }
+
+    pub async fn control(&self, data: &DataDirectory) -> Result<Control> {
+        let text = self.output("pg_controldata", &[&data.path.to_string_lossy()]).await?;
+        Control::parse(&text).ok_or(Error::Unexpected("control file"))
     }
 
     /// Runs a program with `--progress`, and passes on the percentages that it prints.
@@ -82,9 +109,12 @@ impl Programs {
             let line = String::from_utf8_lossy(&line);
             match line.split_once("%)").and_then(|(before, _)| before.rsplit('(').next()?.parse().ok()) {
                 Some(percent) => report(percent),
+                // `pg_rewind` says this before it changes anything.
+                None if line.contains("need to copy") => report(0),
                 None => eprintln!("{line}"),
             }
-            error = error.or(line.split_once("error: ").map(|(_, reason)| reason.to_owned()));
+            error = error
+                .or(line.split_once("error: ").or(line.split_once("fatal: ")).map(|(_, reason)| reason.to_owned()));
         }
         let status = child.wait().await.with_path(&path)?;
         group.0 = None;

@@ -1,9 +1,14 @@
 //! The segments and timeline histories in `pg_wal`.
 
+use crate::control::Control;
 use crate::data_directory::{file_names, read_if_present, remove, write_durably};
 use crate::error::{Result, WithPath};
-use replication::streaming::Position;
-use std::fs;
+use crate::wal_reader::WalReader;
+use replication::streaming::{Position, Wal};
+use std::collections::BTreeMap;
+use std::fs::{self, File};
+use std::io::ErrorKind;
+use std::os::unix::fs::FileExt;
 use std::path::{Path, PathBuf};
 
 /// A replica that has missed more promotions than this is rewound or copied again.
@@ -34,8 +39,21 @@ pub fn parse_segment_name(name: &str, segment_bytes: u32) -> Option<Position> {
     Some(Position { timeline: (number >> 64) as u32, lsn })
 }
 
+/// Returns the segment at an LSN of the newest timeline that has a file for it, and the LSN at which that timeline ends.
+fn segment_to_read(
+    wal: &Wal,
+    lsn: u64,
+    segment_bytes: u64,
+    exists: impl Fn(&Position) -> bool,
+) -> Option<(Position, u64)> {
+    let ends = wal.history.iter().chain([&wal.end]);
+    let beginnings = [0].into_iter().chain(wal.history.iter().map(|end| end.lsn));
+    let begun = ends.zip(beginnings).filter(|(_, beginning)| *beginning < lsn + segment_bytes);
+    begun.map(|(end, _)| (Position { timeline: end.timeline, lsn }, end.lsn)).filter(|(start, _)| exists(start)).last()
+}
+
 impl WalFiles {
-    fn history_path(&self, timeline: u32) -> PathBuf {
+    pub fn history_path(&self, timeline: u32) -> PathBuf {
         self.0.join(format!("{timeline:08X}.history"))
     }
 
@@ -52,6 +70,39 @@ impl WalFiles {
 
     pub fn oldest_lsn(&self, segment_bytes: u32) -> Result<u64> {
         Ok(self.segments(segment_bytes)?.map(|(start, _)| start.lsn).min().unwrap_or_default())
+    }
+
+    /// Reads the log as recovery would, from the last checkpoint along the newest timeline, and returns where it ends.
+    pub fn read_end(&self, control: &Control) -> Result<Option<Wal>> {
+        let segment_bytes = u64::from(control.segment_bytes);
+        let segments = BTreeMap::from_iter(self.segments(control.segment_bytes)?);
+        let Some(timeline) = segments.keys().last().map(|start| start.timeline) else { return Ok(None) };
+        let all =
+            Wal { system: control.system, end: Position { timeline, lsn: u64::MAX }, history: self.history(timeline)? };
+        let mut open: Option<(Position, File)> = None;
+        let read_page = |lsn: u64, page: &mut [u8]| {
+            let offset = lsn % segment_bytes;
+            let Some((start, limit)) =
+                segment_to_read(&all, lsn - offset, segment_bytes, |it| segments.contains_key(it))
+            else {
+                return Ok(false);
+            };
+            let (_, file) = match open.take().filter(|(known, _)| *known == start) {
+                Some(same) => open.insert(same),
+                None => open.insert((start, File::open(self.0.join(&segments[&start]))?)),
+            };
+            match file.read_exact_at(page, offset) {
+                Err(error) if error.kind() == ErrorKind::UnexpectedEof => return Ok(false),
+                result => result?,
+            }
+            let valid_bytes = limit.saturating_sub(lsn).min(page.len() as u64);
+            page[valid_bytes as usize..].fill(0);
+            Ok(true)
+        };
+        let reader = WalReader::new(control.page_bytes, control.segment_bytes, read_page);
+        let Some(end) = reader.find_end(control.checkpoint_lsn).with_path(&self.0)? else { return Ok(None) };
+        let end = all.position_of(end);
+        Ok(Some(Wal { system: control.system, end, history: self.history(end.timeline)? }))
     }
 
     /// Returns the histories and segments of later timelines.

@@ -531,6 +531,9 @@ events! {
     1043 "A rolling update has stopped before its end."
         "A step has failed or timed out, or a workload is unhealthy."
         "Fix the cause, and repeat the update for the nodes that `quorate cluster update --status` names.";
+    1047 "A replica takes a new base backup, and its old data is deleted."
+        "It was requested with `quorate replica rebuild`."
+        "Nothing.";
 }
 
 #[cfg(test)]

@@ -744,4 +744,10 @@ message_table! {
     1041 UpdateIsComplete {} "The rolling update is complete.";
     1042 RestartedCopyIsUnhealthy { resource node why } "The restart of \"{resource}\" was aborted after its copy on {node}, because {why}. The remaining copies keep running.";
     1043 UpdateHasStopped { error } "{error}.";
+    // Recovery of replicas.
+    1044 ReplayLags {} "has a replica whose replay lags behind the primary";
+    1045 IsBehindClosedReplica { node } "has less of the log than {node}, whose server cannot send it";
+    1046 NothingToRebuild { node } "{node} has no replica that could be copied from a primary on another node";
+    1047 RebuildWasRequested { resource node } "The data of \"{resource}\" on {node} is replaced by request.";
+    1048 CommitsNeedReplica { resource node } "Without its replica on {node}, commits of \"{resource}\" would wait for a standby";
 }

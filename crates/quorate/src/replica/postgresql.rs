@@ -48,7 +48,7 @@ fn supervise(
     assignments: watch::Receiver<Assignment>,
     reports: watch::Sender<Report>,
 ) -> Result<(), Failure> {
-    config.enter_user()?;
+    config.enter_user(assignments.borrow().context.as_ref())?;
     runtime().block_on(async {
         let mut terminate = signal(SignalKind::terminate())?;
         // On this thread, so that the heartbeats end if it hangs on the disk.

@@ -8,7 +8,7 @@ const BASE_PATH = '/api/v1';
 const RIGHTS = { read: 0x1, operate: 0x4002, full: 0x2 };
 /** The operations that lose something, or that can corrupt data if the user is wrong. */
 const DESTRUCTIVE =
-    /-(delete|evict|fail|confirm-off|confirm-stopped|force-promotion)$|^(volume-remove|access-remove|access-block)$/;
+    /-(delete|evict|fail|confirm-off|confirm-stopped|force-promotion)$|^(replica-rebuild|volume-remove|access-remove|access-block)$/;
 
 /** The operations by their IDs; empty until they are loaded. @type {Map<string, Operation>} */
 export const operations = new Map();

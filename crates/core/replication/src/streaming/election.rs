@@ -1,6 +1,6 @@
 //! Finds the replica that has every acknowledged commit, and promotes the role's owner once it has them too.
 
-use super::{Action, Primary, Quorum, Record, Status, Wal};
+use super::{Action, Primary, Record, Status, Wal};
 use crate::{Candidacy, Node, Obstacle};
 use std::collections::BTreeSet;
 
@@ -21,10 +21,20 @@ pub enum Election {
 impl Record {
     /// Returns the log of a replica that has detached in this term.
     pub fn detached_wal(&self, node: Node) -> Option<&Wal> {
+        let counts = !self.replicas.get(&node)?.is_set_aside && self.accepted.is_none_or(|only| only == node);
+        self.reported_wal(node).filter(|wal| counts && self.is_ours(wal))
+    }
+
+    /// Like [`Record::detached_wal`], whichever database it is of.
+    pub fn reported_wal(&self, node: Node) -> Option<&Wal> {
         match &self.replicas.get(&node)?.report.status {
-            Status::Detached { term, wal } if *term == self.term && self.is_ours(wal) => Some(wal),
+            Status::Detached { term, wal } if *term == self.term => Some(wal),
             _ => None,
         }
+    }
+
+    fn is_closed(&self, node: Node) -> bool {
+        self.replicas[&node].report.details.is_closed
     }
 
     fn is_ours(&self, wal: &Wal) -> bool {
@@ -32,13 +42,15 @@ impl Record {
     }
 
     pub fn most_advanced(&self) -> Option<(Node, &Wal)> {
-        self.replicas.keys().filter_map(|node| Some((*node, self.detached_wal(*node)?))).max_by_key(|(_, wal)| wal.end)
+        let detached = self.replicas.keys().filter_map(|node| Some((*node, self.detached_wal(*node)?)));
+        detached.max_by_key(|(node, wal)| (wal.end, !self.is_closed(*node)))
     }
 
     pub fn election(&self) -> Election {
         let answered = self.nodes(|node, _| self.detached_wal(node).is_some());
         let running = self.nodes(|_, replica| replica.attempt.is_some());
         let awaited = self.nodes(|node, replica| match replica.report.status {
+            _ if replica.is_set_aside => false,
             Status::Empty => false,
             Status::Detached { term, .. } => term != self.term,
             _ => running.contains(&node),
@@ -74,16 +86,23 @@ impl Record {
 
     pub(crate) fn candidacy(&self, node: Node) -> Candidacy {
         if let Some(primary) = &self.primary {
-            let is_fit = primary.node == node || self.lag_bytes(node).is_some();
-            return if is_fit { Candidacy::Best } else { Candidacy::Impossible(Obstacle::NotStreaming) };
+            return match self.lag_bytes(node) {
+                _ if primary.node == node => Candidacy::Best,
+                None => Candidacy::Impossible(Obstacle::NotStreaming),
+                Some(_) if self.is_lagging(node) => Candidacy::Impossible(Obstacle::Lagging),
+                Some(_) => Candidacy::Best,
+            };
         }
-        let best = match self.election() {
+        let (source, best) = match self.election() {
             Election::Blocked(obstacle) => return Candidacy::Impossible(obstacle),
             Election::Waiting(_) | Election::AllEmpty => return Candidacy::Best,
-            Election::Decided(best) => self.detached_wal(best).expect("it has answered"),
+            Election::Decided(best) => (best, self.detached_wal(best).expect("it has answered")),
         };
         match (self.detached_wal(node), self.replicas.get(&node).map(|replica| &replica.report.status)) {
             (Some(own), _) if !self.can_reach(own, best) => Candidacy::Impossible(Obstacle::NoUsableData),
+            (Some(own), _) if own.end < best.end && self.is_closed(source) => {
+                Candidacy::Impossible(Obstacle::BehindClosedReplica(source))
+            }
             (Some(own), _) if best.end.lsn > own.end.lsn.saturating_add(CATCH_UP_BYTES_MAX) => {
                 Candidacy::LastResort(Obstacle::FarBehind)
             }
@@ -105,7 +124,8 @@ impl Record {
             Election::AllEmpty => Some(Action::Initialize),
             Election::Decided(source) => {
                 let (own, best) = (self.detached_wal(node)?, self.detached_wal(source)?);
-                (own.end < best.end && self.can_reach(own, best)).then_some(Action::CatchUp { source, until: best.end })
+                (own.end < best.end && self.can_reach(own, best) && !self.is_closed(source))
+                    .then_some(Action::CatchUp { source, until: best.end })
             }
             _ => None,
         }
@@ -122,30 +142,13 @@ impl Record {
         });
         self.add_quorum(node, standbys);
         let in_use = self.replicas.values().filter_map(|replica| replica.report.started_at).chain([wal.end]);
-        self.timeline = in_use.map(|position| position.timeline).fold(self.timeline, u32::max).saturating_add(1);
+        let latest = in_use.map(|position| position.timeline).fold(self.timeline, u32::max);
+        // A promotion would empty the unlogged tables of an adopted database.
+        let keeps_timeline =
+            self.timeline == 0 && latest == wal.end.timeline && self.replicas[&node].report.details.is_cleanly_stopped;
+        self.timeline = if keeps_timeline { latest } else { latest.saturating_add(1) };
         (self.system, self.is_forced) = (Some(wal.system), false);
         self.primary =
             Some(Primary { node, promoted_at: wal.end, status: None, is_confirmed: false, is_demoting: false });
-    }
-
-    /// Stops waiting for replicas that do not answer, and settles on the database of `node`. Returns the replica that is
-    /// now taken to have everything, or `None` if there is nothing to force.
-    pub fn force(&mut self, node: Option<Node>) -> Option<Node> {
-        let node = match self.election() {
-            _ if self.primary.is_some() => return None,
-            Election::Decided(_) | Election::Blocked(Obstacle::TooFewStandbys) => return None,
-            Election::Blocked(Obstacle::DifferentDatabases) => node?,
-            _ => node.or(self.most_advanced().map(|(best, _)| best))?,
-        };
-        let wal = self.detached_wal(node)?;
-        (self.system, self.timeline, self.is_forced) = (Some(wal.system), self.timeline.max(wal.end.timeline), true);
-        self.quorums = vec![Quorum {
-            id: self.next_quorum_id(),
-            primary: node,
-            standbys: BTreeSet::new(),
-            required: 0,
-            lost: BTreeSet::new(),
-        }];
-        Some(node)
     }
 }

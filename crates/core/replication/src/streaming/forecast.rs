@@ -42,7 +42,7 @@ impl Record {
             data_id: replica.data_id,
             started_at,
             status,
-            problem: None,
+            ..Report::default()
         })
     }
 }

@@ -77,7 +77,9 @@ impl Upstream {
     pub fn rejoin(&self, own: &Wal) -> Rejoin {
         let wal = &self.status.wal;
         // Both may have received a part of a record, and the new timeline begins before that part.
-        let is_prefix = own.end.timeline == self.promoted_at.timeline && own.end <= self.promoted_at;
+        let is_prefix = own.end.timeline == self.promoted_at.timeline
+            && own.end <= self.promoted_at
+            && wal.continues(&Wal { end: Position { lsn: 0, ..own.end }, ..own.clone() });
         let has_diverged = !is_prefix && !wal.continues(own);
         let fork = wal.history.iter().rfind(|end| end.timeline <= own.end.timeline).filter(|_| has_diverged);
         match has_diverged {
@@ -115,6 +117,9 @@ impl Record {
                 eligible: self.nodes(|other, _| other != node && self.is_eligible(other)),
                 stopped: self.nodes(|_, replica| replica.attempt.is_none()),
             }),
+            Some(_) if self.replicas.get(&node).is_some_and(|it| it.is_set_aside && it.discard.is_none()) => {
+                Action::Detach
+            }
             Some(Primary { node, promoted_at, status: Some(status), .. }) => {
                 Action::Follow(Upstream { node: *node, promoted_at: *promoted_at, status: status.clone() })
             }

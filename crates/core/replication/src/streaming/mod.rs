@@ -4,6 +4,7 @@
 //! [`Record::quorums`]. A quorum enters that list before any server uses it, and leaves it when a later one has
 //! confirmed everything before it. A promotion asks enough replicas to cover all quorums of the list.
 
+mod consent;
 mod election;
 mod forecast;
 mod instruction;
@@ -14,12 +15,14 @@ mod wal;
 pub use election::Election;
 pub use instruction::{Action, Instruction, Leadership, Rejoin, Upstream};
 pub use quorum::{CommitPolicy, Quorum};
-pub use report::{PrimaryStatus, Report, Status};
+pub use report::{Details, PrimaryStatus, Report, Status};
 pub use wal::{Position, Wal};
 
 use crate::{Facts, Node};
 use serde::{Deserialize, Serialize};
 use std::collections::{BTreeMap, BTreeSet};
+
+const ABANDONED_TIMELINES_MAX: usize = 16;
 
 #[derive(Clone, PartialEq, Eq, Default, Debug, Serialize, Deserialize)]
 pub struct Record {
@@ -37,6 +40,12 @@ pub struct Record {
     /// Oldest first. The primary is told to use the last one.
     pub quorums: Vec<Quorum>,
     pub replicas: BTreeMap<Node, Replica>,
+    /// Only this replica's data counts, until a primary has confirmed a write.
+    #[serde(default, skip_serializing_if = "crate::is_default")]
+    accepted: Option<Node>,
+    /// The latest timelines on which no write was confirmed.
+    #[serde(default, skip_serializing_if = "crate::is_default")]
+    pub abandoned_timelines: Vec<u32>,
 }
 
 #[derive(Clone, PartialEq, Eq, Debug, Serialize, Deserialize)]
@@ -59,6 +68,14 @@ pub struct Replica {
     data_id: Option<u64>,
     /// The replica is known to have had the log up to here. If it starts with less, it was restored.
     pub watermark: Position,
+    /// Its data was promoted outside the cluster. It takes no part until an administrator accepts or discards it.
+    #[serde(default, skip_serializing_if = "crate::is_default")]
+    pub is_set_aside: bool,
+    /// The ID of the data that an administrator has given up; 0 if there was none.
+    #[serde(default, skip_serializing_if = "crate::is_default")]
+    pub discard: Option<u64>,
+    #[serde(default, skip_serializing_if = "crate::is_default")]
+    pub mount_points: BTreeSet<String>,
 }
 
 impl Record {
@@ -72,6 +89,9 @@ impl Record {
                 (replica.attempt, replica.report, replica.is_readable) = (copy.attempt, Report::default(), false);
             }
         }
+        if facts.has_details {
+            self.set_aside_unknown_timelines();
+        }
         match (&mut self.primary, facts.wanted_on) {
             (Some(primary), wanted_on) => primary.is_demoting |= wanted_on != Some(primary.node),
             (None, Some(node)) => self.promote_if_safe(node),
@@ -82,11 +102,25 @@ impl Record {
     }
 
     fn end_term_if_over(&mut self, facts: &Facts) {
-        let Some(Primary { node, .. }) = self.primary else { return };
+        let Some(Primary { node, is_confirmed, .. }) = self.primary else { return };
         let replica = &self.replicas[&node];
         let is_gone = facts.copies.get(&node).is_none_or(|copy| copy.attempt != replica.attempt);
         if is_gone || replica.report.status == (Status::Demoted { term: self.term }) {
             (self.primary, self.term) = (None, self.term + 1);
+            if facts.has_details && !is_confirmed {
+                self.abandoned_timelines.push(self.timeline);
+                self.abandoned_timelines
+                    .drain(..self.abandoned_timelines.len().saturating_sub(ABANDONED_TIMELINES_MAX));
+            }
+        }
+    }
+
+    /// Beside a serving primary, a later timeline cannot have any of its commits, so no election has to wait for it.
+    fn set_aside_unknown_timelines(&mut self) {
+        let is_serving = self.serving().is_some();
+        for replica in self.replicas.values_mut().filter(|_| is_serving) {
+            replica.is_set_aside |=
+                matches!(&replica.report.status, Status::Detached { wal, .. } if wal.end.timeline > self.timeline);
         }
     }
 
@@ -97,10 +131,14 @@ impl Record {
         };
         let first_position = report.started_at.filter(|_| replica.report.started_at.is_none());
         if report.data_id != replica.data_id || first_position.is_some_and(|it| it < replica.watermark) {
-            (replica.data_id, replica.watermark) = (report.data_id, Position::default());
+            (replica.data_id, replica.watermark, replica.is_set_aside) = (report.data_id, Position::default(), false);
             for quorum in self.quorums.iter_mut().filter(|it| it.members().any(|member| member == node)) {
                 quorum.lost.insert(node);
             }
+        }
+        replica.discard.take_if(|discarded| report.data_id.is_some_and(|id| id != *discarded));
+        if !report.details.mount_points.is_empty() {
+            replica.mount_points.clone_from(&report.details.mount_points);
         }
         replica.report = report.clone();
         if let Status::Primary(status) = &report.status
@@ -114,7 +152,7 @@ impl Record {
         let Some(primary) = self.primary.as_mut().filter(|primary| primary.node == node) else { return };
         primary.status = Some(status.clone());
         if let Some(confirmed) = status.confirmed_quorum.filter(|id| self.quorums.iter().any(|it| it.id >= *id)) {
-            primary.is_confirmed = true;
+            (primary.is_confirmed, self.accepted) = (true, None);
             self.quorums.retain(|quorum| quorum.id >= confirmed);
         }
         let on_primary = status.replayed.values().fold(status.durable_lsn, |highest, lsn| highest.max(*lsn));
@@ -153,6 +191,7 @@ impl Record {
         for (node, replica) in &mut self.replicas {
             let is_member = quorum.standbys.contains(node) && !quorum.lost.contains(node);
             replica.is_readable = is_member
+                && !replica.report.details.is_closed
                 && match replica.report.status {
                     Status::Standby { term } => replica.is_readable || term == self.term && self.quorums.len() == 1,
                     Status::Detached { .. } => replica.is_readable,
@@ -163,6 +202,23 @@ impl Record {
 
     pub fn is_readable(&self, node: Node) -> bool {
         self.replicas.get(&node).is_some_and(|replica| replica.is_readable)
+    }
+
+    /// Returns whether a standby should neither serve readers nor be the target of a switchover.
+    pub fn is_lagging(&self, node: Node) -> bool {
+        let details = |node: Node| self.replicas.get(&node).map(|replica| &replica.report.details);
+        self.serving().and_then(details).is_some_and(|primary| primary.lagging.contains(&node))
+            || details(node).is_some_and(|own| own.is_closed)
+    }
+
+    /// Returns whether commits that flow now would have to wait without the replicas on these nodes.
+    pub fn blocks_commits_without(&self, nodes: &BTreeSet<Node>) -> bool {
+        let Some(quorum) = self.quorums.last().filter(|_| self.serving().is_some()) else { return false };
+        let running = self.nodes(|node, replica| {
+            replica.attempt.is_some() && (node == quorum.primary || quorum.standbys.contains(&node))
+        });
+        let minimum = self.policy.minimum;
+        minimum > 0 && running.len() > minimum && running.difference(nodes).count() <= minimum
     }
 
     pub fn serving(&self) -> Option<Node> {

@@ -31,6 +31,10 @@ impl CommitPolicy {
 }
 
 impl Quorum {
+    pub(super) fn alone(id: u64, primary: Node) -> Quorum {
+        Quorum { id, primary, standbys: BTreeSet::new(), required: 0, lost: BTreeSet::new() }
+    }
+
     /// Returns whether each commit under this quorum is on at least one of the nodes.
     pub(super) fn is_covered_by(&self, nodes: &BTreeSet<Node>) -> bool {
         let trusted = nodes - &self.lost;

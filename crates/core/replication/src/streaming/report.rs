@@ -16,6 +16,26 @@ pub struct Report {
     pub status: Status,
     /// What an administrator should know, as a clause.
     pub problem: Option<String>,
+    #[serde(default, skip_serializing_if = "crate::is_default")]
+    pub details: Details,
+}
+
+/// The part of a report that is dropped below functional level 4.
+#[derive(Clone, PartialEq, Eq, Default, Debug, Serialize, Deserialize)]
+#[serde(default)]
+pub struct Details {
+    /// The server takes no connections, not even from other replicas. Its position was read from its files.
+    pub is_closed: bool,
+    /// The server has not been started since it was shut down as a primary.
+    pub is_cleanly_stopped: bool,
+    /// The server replays a restored backup from the archive.
+    pub is_restoring: bool,
+    /// The standbys whose replay lags by more than the limit.
+    pub lagging: BTreeSet<Node>,
+    /// A checksum of `pg_hba.conf`, and of each setting in this node's own files.
+    pub configuration: BTreeMap<String, u32>,
+    /// The mount points of the data, the log and the tablespaces.
+    pub mount_points: BTreeSet<String>,
 }
 
 #[derive(Clone, PartialEq, Eq, Default, Debug, Serialize, Deserialize)]

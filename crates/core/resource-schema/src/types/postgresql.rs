@@ -21,6 +21,14 @@ pub const TYPE: BuiltInType = BuiltInType {
         )
         .unit("ms"),
         dword(
+            REPLAY_LAG_MAX,
+            30_000,
+            Within(0, 86_400_000),
+            "a standby whose replay lags by more gets no read address and no switchover; 0 for no limit",
+        )
+        .unit("ms")
+        .since(4),
+        dword(
             MINIMUM_STANDBYS,
             1,
             Within(0, 63),
@@ -33,7 +41,7 @@ pub const TYPE: BuiltInType = BuiltInType {
         dword(SYNCHRONOUS_STANDBYS, 1, Within(1, 63), "the number of standbys that confirm each commit"),
         text(USER, "the user who runs the server and is its superuser; if empty, postgres"),
     ],
-    reconfigurable: &[CLIENT_AUTHENTICATION, MINIMUM_STANDBYS, SETTINGS, SYNCHRONOUS_STANDBYS],
+    reconfigurable: &[CLIENT_AUTHENTICATION, MINIMUM_STANDBYS, REPLAY_LAG_MAX, SETTINGS, SYNCHRONOUS_STANDBYS],
     can_be_copied: true,
     ..BuiltInType::new("PostgreSQL Replica", "postgresql-replica", LeftoverRule::Always(Leftover::Nothing))
 };
@@ -45,6 +53,7 @@ pub const DATA_DIRECTORY: &str = "DataDirectory";
 pub const RESPONSE_TIMEOUT: &str = "HealthCheckTimeout";
 pub const MINIMUM_STANDBYS: &str = "MinimumStandbys";
 pub const PORT: &str = "Port";
+pub const REPLAY_LAG_MAX: &str = "MaximumReplayLag";
 pub const REPLICATION_PASSWORD: &str = "ReplicationPassword";
 pub const SETTINGS: &str = "Settings";
 pub const SUPERUSER_PASSWORD: &str = "SuperuserPassword";
@@ -85,7 +94,8 @@ pub const MANAGED_SETTINGS: &[&str] = &[
 pub fn parse_setting(item: &str) -> Option<(&str, &str)> {
     let (name, value) = item.split_once('=').map(|(name, value)| (name.trim(), value.trim()))?;
     let is_name = !name.is_empty() && name.chars().all(|c| c.is_ascii_alphanumeric() || matches!(c, '_' | '.'));
-    let is_managed = MANAGED_SETTINGS.iter().any(|managed| managed.eq_ignore_ascii_case(name));
     let unquoted = value.strip_prefix('\'').and_then(|rest| rest.strip_suffix('\'')).unwrap_or(value);
+    let is_safe = name.eq_ignore_ascii_case("synchronous_commit") && ["on", "remote_apply"].contains(&unquoted);
+    let is_managed = !is_safe && MANAGED_SETTINGS.iter().any(|managed| managed.eq_ignore_ascii_case(name));
     (is_name && !is_managed && !value.contains(char::is_control)).then_some((name, unquoted))
 }

@@ -3,10 +3,10 @@
 use crate::api_handle::ClientApi;
 use cluster_state::State;
 use cluster_state::command::{MemberCommand, ReplicaCommand};
-use model::{Attempt, NodeId, Refusal, ResourceId, Version, Win32Code};
-use replication::request::{AgentNode, AgentView, Assignment, Operation, Request};
+use model::{Attempt, Feature, NodeId, Refusal, ResourceId, Version, Win32Code};
+use replication::request::{AgentNode, AgentView, Assignment, Context, Operation, Request};
 use replication::{Change, Record};
-use resource_schema::types::postgresql::{CLIENT_AUTHENTICATION, SETTINGS};
+use resource_schema::types::postgresql::{CLIENT_AUTHENTICATION, REPLAY_LAG_MAX, SETTINGS};
 use serde_json::{Value as Json, json};
 use std::time::Duration;
 use tokio::time::{Instant, sleep, timeout_at};
@@ -25,9 +25,15 @@ pub(super) async fn answer(api: &ClientApi, log_request: model::Request, json: &
         Operation::Watch(known) => Ok(json!(watch(api, &resource, attempt, known.as_deref()).await?)),
         Operation::Read => Ok(json!(agent_view(&api.router.read().await?.state, &resource)?)),
         Operation::Submit(change) => {
-            // Only a forced promotion has a requester whom the events should name.
+            // Only an administrator's changes have a requester whom the events should name.
             let (resource, log_request) = match change {
                 Change::Force { .. } => (resolve_replicated(&api.router.read().await?.state, &resource)?, log_request),
+                Change::Rebuild { .. } => {
+                    let latest = api.router.read().await?;
+                    // An older node would stop at this entry.
+                    latest.state.check_level(Feature::ReplicaDetails.since())?;
+                    (resolve_replicated(&latest.state, &resource)?, log_request)
+                }
                 _ => (resolve_copy(api, &resource, attempt).await?, log_request.id.into()),
             };
             let command = MemberCommand::Replica(ReplicaCommand { resource, attempt: Attempt(attempt), change });
@@ -75,7 +81,7 @@ async fn watch(
     let (mut latest, deadline) = (api.router.latest.clone(), Instant::now() + WATCH_TIMEOUT);
     loop {
         let current = assignment(&latest.get().state, copy, attempt)?;
-        if Some(&current) != known || Instant::now() >= deadline {
+        if known.is_none_or(|known| !current.is_known_as(known)) || Instant::now() >= deadline {
             return Ok(current);
         }
         sleep(POLL_INTERVAL).await;
@@ -90,7 +96,16 @@ fn assignment(state: &State, copy: ResourceId, attempt: u64) -> Result<Assignmen
         return Err(not_replicated());
     };
     let instruction = record.instruction(node.0);
+    let replica = record.replicas.get(&node.0).cloned().unwrap_or_default();
     Ok(Assignment {
+        context: Some(Context {
+            is_in_maintenance: state.is_replica_in_maintenance(copy),
+            is_adopting: record.timeline == 0 && state.version().supports(Feature::ReplicaDetails),
+            discard: replica.discard,
+            mount_points: replica.mount_points,
+            abandoned_timelines: record.abandoned_timelines.clone(),
+            replay_lag_max_ms: start.dword(REPLAY_LAG_MAX, 0),
+        }),
         upstream_hosts: instruction
             .action
             .upstream()

@@ -1,37 +1,52 @@
 //! The loop that takes the server one step towards its latest instruction, again and again.
 
+mod archiving;
+mod closed;
+mod decisions;
+mod limits;
 mod primary;
 mod rebuild;
 mod settings;
 mod standby;
+mod start;
 
 use crate::connection::Connection;
 use crate::data_directory::DataDirectory;
 use crate::error::{Error, Result};
 use crate::programs::Programs;
-use crate::server::Server;
+use crate::replacement::{Replacement, free_bytes};
+use crate::server::{self, Mode, Server};
 use crate::wal_files::WalFiles;
-use crate::{Config, slots};
+use crate::{Config, mounts, slots};
+use decisions::{Process, Situation, Step, is_in_maintenance};
 use replication::request::Assignment;
 use replication::streaming::{Action, Report, Status};
 use std::collections::BTreeMap;
 use std::time::{Duration, Instant};
 use tokio::sync::watch;
+use tokio::task::spawn_blocking;
 use tokio::time::sleep;
 
-/// Pauses between steps: while a failover may be waiting, when all is well, and after a failed rebuild.
+/// Pauses between steps: while a failover may be waiting, and when all is well.
 const BUSY: Duration = Duration::from_millis(5);
 const IDLE: Duration = Duration::from_millis(250);
-const RETRY: Duration = Duration::from_secs(3);
-const MAINTENANCE_INTERVAL: Duration = Duration::from_secs(3);
-const PROBLEM_CHARS_MAX: usize = 500;
+const HOUSEKEEPING_INTERVAL: Duration = Duration::from_secs(3);
+const PROBLEM_CHARS_MAX: usize = 700;
 
 /// The topics of problems that do not stop the server, the most important first.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 enum Topic {
+    Maintenance,
     Replication,
+    Replay,
+    Configuration,
+    AlterSystem,
     ClientRules,
     Settings,
+    Archiver,
+    Backlog,
+    Slots,
+    Housekeeping,
     Limits,
     Restart,
 }
@@ -39,21 +54,30 @@ enum Topic {
 struct Supervisor {
     config: Config,
     data: DataDirectory,
+    replacement: Replacement,
     wal_files: WalFiles,
     programs: Programs,
     assignments: watch::Receiver<Assignment>,
     reports: watch::Sender<Report>,
     problems: BTreeMap<Topic, String>,
     server: Option<Server>,
+    /// The term in which the server has exited in maintenance mode.
+    unmanaged_since: Option<u64>,
+    resigned_term: Option<u64>,
+    /// The major version of the data.
+    version: u32,
     segment_bytes: u32,
     /// Computed in advance, because that is slow on purpose.
     password_verifier: String,
     settings: settings::State,
+    raised_limits: limits::Raised,
     standby: standby::State,
     /// Set from the request to promote until the server has exited.
     primary: Option<primary::State>,
     rebuild: rebuild::State,
-    maintained_at: Instant,
+    archiving: archiving::State,
+    housekeeping_due: Instant,
+    has_housekeeping_failed: bool,
 }
 
 /// Runs the replica until `stop` resolves or the server fails. After an error the caller has to kill what is left.
@@ -65,23 +89,35 @@ pub async fn supervise(
 ) -> Result<()> {
     let (data, _lock) = (DataDirectory::new(&config), config.lock()?);
     data.claim()?;
+    let replacement = Replacement::new(&config);
+    let copy = replacement.clone();
+    blocking(move || copy.recover()).await?;
     config.write_credentials()?;
     let mut supervisor = Supervisor {
-        programs: Programs::find(&config, &data.version()?)?,
+        // Data of another version may be about to be replaced.
+        programs: Programs::find(&config, &data.version()?)
+            .or_else(|error| Programs::find(&config, "").or(Err(error)))?,
+        replacement,
         wal_files: WalFiles(data.path.join("pg_wal")),
         password_verifier: postgres_protocol::password::scram_sha_256(config.replication_password.as_bytes()),
+        archiving: archiving::State::new(&config)?,
         config,
         data,
         assignments,
         reports,
         problems: BTreeMap::new(),
         server: None,
+        unmanaged_since: None,
+        resigned_term: None,
+        version: 0,
         segment_bytes: 0,
         settings: Default::default(),
+        raised_limits: Default::default(),
         standby: Default::default(),
         primary: None,
         rebuild: Default::default(),
-        maintained_at: Instant::now(),
+        housekeeping_due: Instant::now(),
+        has_housekeeping_failed: false,
     };
     tokio::select! {
         result = supervisor.run() => result,
@@ -89,49 +125,107 @@ pub async fn supervise(
     }
 }
 
+async fn blocking<T: Send + 'static>(work: impl FnOnce() -> T + Send + 'static) -> T {
+    spawn_blocking(work).await.expect("the work does not panic")
+}
+
 impl Supervisor {
     async fn run(&mut self) -> Result<()> {
         let mut failing_for = Duration::ZERO;
         loop {
             let assignment = self.assignments.borrow_and_update().clone();
-            let pause;
-            (pause, failing_for) = match self.step(&assignment).await {
-                Ok(pause) => (pause, Duration::ZERO),
-                Err(error @ (Error::Unresponsive(_) | Error::PromotedByHand)) => return Err(error),
-                // An administrator may have terminated the session, or the server is just exiting.
-                Err(error) if self.server.is_some() && failing_for < self.config.response_timeout => {
-                    if failing_for.is_zero() {
-                        eprintln!("trying again after an error: {error}");
+            let pause = match self.step(&assignment).await {
+                Ok(pause) => {
+                    if !std::mem::take(&mut failing_for).is_zero() && self.unmanaged_since.is_none() {
+                        self.set_problem(Topic::Maintenance, None);
                     }
-                    (IDLE, failing_for + IDLE)
+                    pause
                 }
-                Err(error) => return Err(error),
+                Err(error) => {
+                    self.tolerate(error, failing_for)?;
+                    failing_for += IDLE;
+                    IDLE
+                }
             };
             tokio::select! {
-                Some(error) = async { Some(self.server.as_mut()?.exited().await) } => self.recover_from_exit(error).await?,
+                Some(status) = async { Some(self.server.as_mut()?.exited().await) } => self.recover_from_exit(&status).await?,
                 Ok(()) = self.assignments.changed() => {}
                 () = sleep(pause) => {}
             }
         }
     }
 
+    /// Returns the error of a step if the replica has to fail for it.
+    fn tolerate(&mut self, error: Error, failing_for: Duration) -> Result<()> {
+        let is_lasting = matches!(error, Error::Unresponsive(_)) || failing_for >= self.config.response_timeout;
+        let is_in_maintenance = is_in_maintenance(&self.assignments.borrow());
+        match error {
+            _ if self.server.is_none() => return Err(error),
+            Error::PromotedByHand => return Err(error),
+            _ if is_lasting && is_in_maintenance => self.set_problem(Topic::Maintenance, Some(error.to_string())),
+            _ if is_lasting => return Err(error),
+            // An administrator may have terminated the session, or the server is just exiting.
+            _ if failing_for.is_zero() => eprintln!("trying again after an error: {error}"),
+            _ => {}
+        }
+        Ok(())
+    }
+
+    fn situation(&self, assignment: &Assignment) -> Situation {
+        let process = match (&self.server, self.unmanaged_since) {
+            (Some(server), _) => Process::Running(server.mode),
+            // The administrator may be replacing the directory.
+            (None, Some(term)) => {
+                Process::Unmanaged { term, is_running: self.data.running_server().is_ok_and(|it| it.is_some()) }
+            }
+            (None, None) => Process::Absent,
+        };
+        Situation {
+            process,
+            primary_term: self.primary.as_ref().map(|primary| primary.term),
+            resigned_term: self.resigned_term,
+            rewind_term: self.rebuild.pending_rewind,
+            data_id: self.reports.borrow().data_id.or_else(|| self.data.usable_id().ok().flatten()),
+            may_rebuild: self.rebuild.may_try(assignment),
+        }
+    }
+
     /// Returns the pause until the next step.
     async fn step(&mut self, assignment: &Assignment) -> Result<Duration> {
-        let (term, action) = (assignment.instruction.term, &assignment.instruction.action);
-        let is_deposed = self.primary.as_ref().is_some_and(|it| it.term != term || !matches!(action, Action::Lead(_)));
-        if is_deposed || self.rebuild.abandon_rewind_before(term) {
-            self.stop_server().await?;
+        self.push_backlog().await?;
+        match decisions::next_step(self.situation(assignment), assignment) {
+            Step::Wait => return Ok(IDLE),
+            Step::TakeOver => {
+                self.resigned_term = self.primary.as_ref().map(|primary| primary.term);
+                self.stop_server().await?;
+                self.set_problem(Topic::Maintenance, None);
+            }
+            Step::Stop => self.stop_server().await?,
+            Step::AbandonRewind => {
+                self.rebuild.pending_rewind = None;
+                self.stop_server().await?;
+            }
+            Step::ReportDemoted => {
+                self.set_status(Status::Demoted { term: assignment.instruction.term });
+                return Ok(IDLE);
+            }
+            Step::ReplaceData => self.replace_data(assignment).await?,
+            Step::Start => return self.start(assignment).await,
+            Step::Continue => return self.run_server(assignment).await,
         }
-        if *action == Action::Demote {
-            self.set_status(Status::Demoted { term });
-            return Ok(IDLE);
+        Ok(Duration::ZERO)
+    }
+
+    async fn run_server(&mut self, assignment: &Assignment) -> Result<Duration> {
+        let server = self.server.as_mut().expect("it is running");
+        if server.mode == Mode::Restore {
+            return self.await_restore().await;
         }
-        let Some(server) = &mut self.server else { return self.start_server(assignment).await };
-        let Some(connection) = server.connection(&self.data).await? else {
-            return self.assist_recovery(assignment).await;
-        };
+        let Some(connection) = server.connection(&self.data).await? else { return self.run_closed(assignment).await };
+        self.note_start_settings(&connection).await?;
         self.finish_rewind()?;
-        let pause = match action {
+        self.update_report(|report| (report.details.is_closed, report.details.is_cleanly_stopped) = (false, false));
+        let pause = match &assignment.instruction.action {
             Action::Lead(leadership) => self.lead(&connection, assignment, leadership).await?,
             Action::Follow(upstream) => self.follow(&connection, assignment, upstream).await?,
             Action::CatchUp { until, .. } => self.catch_up(&connection, assignment, *until).await?,
@@ -139,55 +233,51 @@ impl Supervisor {
                 self.report_position(&connection, assignment).await?
             }
         };
-        if pause == IDLE && self.maintained_at.elapsed() >= MAINTENANCE_INTERVAL {
-            self.maintain(&connection, assignment).await?;
+        if pause == IDLE && self.server.is_some() && Instant::now() >= self.housekeeping_due {
+            self.server().endpoint.ping().await?;
+            let error = self.keep_house(&connection, assignment).await.err();
+            // A single error is usually a race with a standby that connects.
+            let is_repeated = std::mem::replace(&mut self.has_housekeeping_failed, error.is_some());
+            self.set_problem(Topic::Housekeeping, error.filter(|_| is_repeated).map(|error| error.to_string()));
+            self.housekeeping_due = Instant::now() + HOUSEKEEPING_INTERVAL;
         }
         Ok(pause)
     }
 
-    async fn maintain(&mut self, connection: &Connection, assignment: &Assignment) -> Result<()> {
-        self.server().endpoint.ping().await?;
-        slots::maintain(connection, &assignment.instruction.slots).await?;
-        self.report_pending_restart(connection).await?;
-        self.maintained_at = Instant::now();
-        Ok(())
+    /// Does what no failover waits for. None of it is a reason to stop a server.
+    async fn keep_house(&mut self, connection: &Connection, assignment: &Assignment) -> Result<()> {
+        let directories = [self.data.linked_directories()?, vec![self.data.path.clone()]].concat();
+        let mount_points = mounts::mount_points(&directories)?;
+        self.update_report(|report| report.details.mount_points = mount_points);
+        let reviewed = self.review_configuration(connection).await;
+        let repaired = self.repair_replication_user(connection).await;
+        let watched = self.watch_archiver(connection, assignment).await;
+        self.maintain_slots(connection, assignment).await.and(reviewed).and(repaired).and(watched)
     }
 
-    async fn start_server(&mut self, assignment: &Assignment) -> Result<Duration> {
-        if !self.rebuild.is_rewound() && !self.data.has_data()? {
-            return self.create_data(assignment).await;
+    async fn maintain_slots(&mut self, connection: &Connection, assignment: &Assignment) -> Result<()> {
+        let problem =
+            slots::maintain(connection, &assignment.instruction.slots, free_bytes(&self.wal_files.0)?).await?;
+        self.set_problem(Topic::Slots, problem);
+        if self.settings.variant.synchronizes_slots && self.standby.following.is_some() {
+            slots::drop_unsynchronized(connection).await?;
         }
-        let id = self.data.id()?;
-        self.update_report(|report| {
-            report.data_id = Some(id);
-            // A demoted primary is back in a moment, and its successor may count on it.
-            if !matches!(report.status, Status::Demoted { .. }) {
-                report.status = Status::Starting;
-            }
-        });
-        self.programs = Programs::find(&self.config, &self.data.version()?)?;
-        self.install_settings(assignment).await?;
-        self.server = Some(Server::start(&self.config, &self.data, &self.programs, &self.settings.raised_limits)?);
-        Ok(BUSY)
+        Ok(())
     }
 
     async fn stop_server(&mut self) -> Result<()> {
         if let Some(server) = self.server.take() {
-            server.stop().await?;
+            server.stop(&self.data, &self.programs).await?;
+        }
+        if self.unmanaged_since.take().is_some() {
+            server::stop_foreign(&self.data).await?;
         }
         (self.primary, self.standby) = Default::default();
         Ok(())
     }
 
-    async fn recover_from_exit(&mut self, error: Error) -> Result<()> {
-        let was_starting = self.server.take().is_some_and(|server| !server.has_opened());
-        let may_retry = was_starting
-            && (self.raise_limits().await.unwrap_or(false) || self.rebuild.abandon_rewind_before(u64::MAX));
-        if may_retry { Ok(()) } else { Err(error) }
-    }
-
     fn server(&mut self) -> &mut Server {
-        self.server.as_mut().expect("only a step with a connection gets here")
+        self.server.as_mut().expect("only a step of a running server gets here")
     }
 
     fn set_status(&self, status: Status) {
@@ -196,10 +286,12 @@ impl Supervisor {
 
     fn set_problem(&mut self, topic: Topic, problem: Option<String>) {
         match problem {
-            Some(problem) => self.problems.insert(topic, problem.chars().take(PROBLEM_CHARS_MAX).collect()),
+            Some(problem) => self.problems.insert(topic, problem),
             None => self.problems.remove(&topic),
         };
-        self.update_report(|report| report.problem = self.problems.values().next().cloned());
+        let all = Vec::from_iter(self.problems.values().map(String::as_str)).join("; ");
+        let problem = (!all.is_empty()).then(|| all.chars().take(PROBLEM_CHARS_MAX).collect());
+        self.update_report(|report| report.problem = problem);
     }
 
     fn update_report(&self, change: impl FnOnce(&mut Report)) {

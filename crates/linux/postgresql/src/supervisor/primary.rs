@@ -3,8 +3,11 @@
 use super::{BUSY, IDLE, Supervisor, Topic};
 use crate::config_files::{REPLICATION_USER, RoleSettings, standby_name};
 use crate::connection::{Connection, Endpoint};
+use crate::data_directory::remove;
 use crate::error::{Error, Result};
-use crate::slots::{self, slot_name};
+use crate::replay_lag::ReplayLag;
+use crate::server::Mode;
+use crate::slots::slot_name;
 use replication::Node;
 use replication::request::Assignment;
 use replication::streaming::{Leadership, Position, PrimaryStatus, Quorum, Status, Wal};
@@ -18,6 +21,12 @@ const STANDBY_GRACE: Duration = Duration::from_secs(3);
 const REPORT_INTERVAL: Duration = Duration::from_secs(2);
 /// The first checkpoint waits this long, so that it does not slow down the failover.
 const CHECKPOINT_DELAY: Duration = Duration::from_secs(1);
+const REWIND_FUNCTIONS: [&str; 4] = [
+    "pg_ls_dir(text, boolean, boolean)",
+    "pg_stat_file(text, boolean)",
+    "pg_read_binary_file(text)",
+    "pg_read_binary_file(text, bigint, bigint, boolean)",
+];
 
 pub(super) struct State {
     pub term: u64,
@@ -32,6 +41,7 @@ pub(super) struct State {
     synchronous_checkpoint: Checkpoint,
     /// The ID of a quorum, and the LSN of a record that was written after it took effect.
     barrier: Option<(u64, u64)>,
+    replay_lag: ReplayLag,
 }
 
 enum Checkpoint {
@@ -70,9 +80,10 @@ impl Supervisor {
             (assignment.instruction.term, &leadership.quorum, self.server().endpoint.clone());
         if self.primary.is_none() {
             let Some(wal) = self.detach(connection, assignment).await? else { return Ok(BUSY) };
-            self.wal_files.reserve_timelines(wal.end.timeline, leadership.timeline)?;
-            self.primary = Some(State::new(term, wal.system, quorum));
-            self.set_problem(Topic::Replication, None);
+            self.promote(assignment, leadership, &wal).await?;
+            if self.primary.is_none() {
+                return Ok(BUSY);
+            }
         }
         if quorum.required == 0 {
             self.state().synchronous_checkpoint = Checkpoint::Needed;
@@ -81,10 +92,25 @@ impl Supervisor {
         let last = self.state().reported.clone();
         let mut status = match &last {
             Some((status, _)) => status.clone(),
-            None if self.state().is_still_promoting(connection).await? => return Ok(BUSY),
+            None if connection.row("SELECT pg_is_in_recovery()").await?.is_true(0) => {
+                if !std::mem::replace(&mut self.state().is_requested, true) {
+                    self.server.as_ref().expect("it is running").request_promotion(&self.data)?;
+                }
+                return Ok(BUSY);
+            }
             None => self.open_timeline(connection, assignment, leadership.timeline).await?,
         };
         self.state().observe(connection, &endpoint, leadership, &mut status).await?;
+        let limit = assignment.context.as_ref().map_or(0, |context| context.replay_lag_max_ms);
+        let State { replay_lag, promoted, .. } = self.state();
+        replay_lag.update(
+            promoted.elapsed(),
+            status.wal.end.lsn,
+            &status.replayed,
+            Duration::from_millis(limit.into()),
+        );
+        let lagging = replay_lag.lagging.clone();
+        self.update_report(|report| report.details.lagging = lagging);
         let is_urgent = status.confirmed_quorum != Some(quorum.id) && self.state().promoted.elapsed() < STANDBY_GRACE;
         if last.is_none_or(|(last, at)| at.elapsed() >= REPORT_INTERVAL || differs_beyond_positions(&last, &status)) {
             status.oldest_lsn = self.wal_files.oldest_lsn(self.segment_bytes)?;
@@ -94,6 +120,55 @@ impl Supervisor {
         Ok(if is_urgent { BUSY } else { IDLE })
     }
 
+    /// Begins the promotion of a detached server. One with raised limits is restarted first, or they could never be lowered.
+    pub(super) async fn promote(&mut self, assignment: &Assignment, leadership: &Leadership, wal: &Wal) -> Result<()> {
+        let limits = self.raised_limits.for_primary(assignment.instruction.slots.len());
+        if limits == self.raised_limits {
+            return self.begin_term(assignment, leadership, wal);
+        }
+        self.stop_server().await?;
+        self.set_raised_limits(limits);
+        self.standby.detached = Some(wal.clone());
+        self.launch(Mode::ClosedStandby).await
+    }
+
+    pub(super) fn begin_term(&mut self, assignment: &Assignment, leadership: &Leadership, wal: &Wal) -> Result<()> {
+        self.wal_files.reserve_timelines(wal.end.timeline, leadership.timeline)?;
+        self.primary = Some(State::new(assignment.instruction.term, wal.system, &leadership.quorum));
+        self.set_problem(Topic::Replication, None);
+        Ok(())
+    }
+
+    /// A dump of roles, for example, overwrites the password.
+    pub(super) async fn repair_replication_user(&self, connection: &Connection) -> Result<()> {
+        if self.primary.as_ref().and_then(State::timeline).is_none() {
+            return Ok(());
+        }
+        let query = format!(
+            "SELECT rolpassword FROM pg_authid WHERE rolname = '{REPLICATION_USER}' AND rolcanlogin AND rolreplication
+             AND rolconnlimit = -1 AND coalesce(rolvaliduntil, 'infinity') = 'infinity'
+             AND has_database_privilege(oid, 'postgres', 'CONNECT')
+             AND (SELECT bool_and(has_function_privilege(pg_authid.oid, name, 'EXECUTE')) FROM unnest(ARRAY['{}']) AS name)",
+            REWIND_FUNCTIONS.join("', '")
+        );
+        if connection.rows(&query).await?.first().is_none_or(|row| row.text(0) != self.password_verifier) {
+            eprintln!("repairing the role {REPLICATION_USER}");
+            connection.rows(&self.replication_user_statements()).await?;
+        }
+        Ok(())
+    }
+
+    fn replication_user_statements(&self) -> String {
+        format!(
+            "DO $$ BEGIN CREATE ROLE {REPLICATION_USER}; EXCEPTION WHEN duplicate_object THEN NULL; END $$;
+             ALTER ROLE {REPLICATION_USER} LOGIN REPLICATION CONNECTION LIMIT -1 VALID UNTIL 'infinity' PASSWORD '{}';
+             GRANT CONNECT ON DATABASE postgres TO {REPLICATION_USER};
+             GRANT EXECUTE ON FUNCTION {} TO {REPLICATION_USER}",
+            self.password_verifier,
+            REWIND_FUNCTIONS.join(", ")
+        )
+    }
+
     /// Prepares a server that has just left recovery for its standbys.
     async fn open_timeline(
         &mut self,
@@ -101,20 +176,12 @@ impl Supervisor {
         assignment: &Assignment,
         timeline: u32,
     ) -> Result<PrimaryStatus> {
-        // `pg_rewind` needs these functions.
-        let statements = format!(
-            "DO $$ BEGIN CREATE ROLE {REPLICATION_USER}; EXCEPTION WHEN duplicate_object THEN NULL; END $$;
-             ALTER ROLE {REPLICATION_USER} LOGIN REPLICATION PASSWORD '{}';
-             GRANT CONNECT ON DATABASE postgres TO {REPLICATION_USER};
-             GRANT EXECUTE ON FUNCTION pg_ls_dir(text, boolean, boolean), pg_stat_file(text, boolean), pg_read_binary_file(text),
-                 pg_read_binary_file(text, bigint, bigint, boolean) TO {REPLICATION_USER};
-             SELECT pg_walfile_name(pg_current_wal_lsn())",
-            self.password_verifier
-        );
+        let statements = self.replication_user_statements() + "; SELECT pg_walfile_name(pg_current_wal_lsn())";
         if !connection.row(&statements).await?.text(0).starts_with(&format!("{timeline:08X}")) {
             return Err(Error::Unexpected("timeline"));
         }
-        slots::maintain(connection, &assignment.instruction.slots).await?;
+        self.maintain_slots(connection, assignment).await?;
+        remove(&self.data.path.join("promote"))?;
         let (history, state) = (self.wal_files.history(timeline)?, self.state());
         state.promoted = Instant::now();
         state.last_streamed.values_mut().for_each(|at| *at = state.promoted);
@@ -141,15 +208,13 @@ impl State {
             first_checkpoint: Checkpoint::Needed,
             synchronous_checkpoint: Checkpoint::Done,
             barrier: None,
+            replay_lag: ReplayLag::default(),
         }
     }
 
-    async fn is_still_promoting(&mut self, connection: &Connection) -> Result<bool> {
-        if !self.is_requested {
-            connection.rows("SELECT pg_promote(false) WHERE pg_is_in_recovery()").await?;
-            self.is_requested = true;
-        }
-        Ok(connection.row("SELECT pg_is_in_recovery()").await?.is_true(0))
+    /// Returns `None` while the server is in recovery.
+    pub fn timeline(&self) -> Option<u32> {
+        self.reported.as_ref().map(|(status, _)| status.wal.end.timeline)
     }
 
     async fn observe(

@@ -1,36 +1,58 @@
 //! Creates the data of a replica, or repairs it: `initdb`, `pg_rewind` and `pg_basebackup`.
 
-use super::{BUSY, IDLE, RETRY, Supervisor, Topic};
+use super::decisions::{is_given_up, is_in_maintenance, retry_delay};
+use super::{BUSY, IDLE, Supervisor, Topic, blocking};
 use crate::connection::within;
-use crate::data_directory::{file_names, read_if_present, remove, write, write_durably};
+use crate::data_directory::{DISCARDED, file_names, read_if_present, remove, write, write_durably};
 use crate::error::{Error, Result};
+use crate::mounts::check_mounted;
+use crate::programs::Programs;
+use crate::replacement::BUILDING;
 use replication::request::Assignment;
-use replication::streaming::{Action, Rejoin, Status, Upstream, Wal};
+use replication::streaming::{Action, Status, Upstream, Wal};
+use std::cell::Cell;
 use std::path::{Path, PathBuf};
-use std::time::Duration;
-use tokio::task::spawn_blocking;
+use std::time::{Duration, Instant};
 
 /// Only a new database gets this rule. An adopted one admits the clients that it did before.
 const REMOTE_CLIENTS: &str = "hostssl all all samenet scram-sha-256\n";
 /// The log that a rewind discards is kept for this many of them.
 const SAVED_LOGS_MAX: usize = 3;
 
+/// The primary's major version, and the locations of its tablespaces.
+const LAYOUT: &str = "SELECT (current_setting('server_version_num')::int / 10000)::text
+    UNION ALL SELECT location FROM pg_tablespace, pg_tablespace_location(oid) AS location WHERE location LIKE '/%'";
+/// Reads the files that people are likely to have left in the data directory. `pg_rewind` would fail on one that is not
+/// readable, after it has begun to overwrite its target.
+const READ_LOOSE_FILES: &str = "WITH RECURSIVE files (path, is_directory) AS (
+        SELECT '.', true
+        UNION ALL SELECT path || '/' || name, (pg_stat_file(path || '/' || name, true)).isdir
+        FROM (SELECT path FROM files WHERE is_directory AND path !~ '^./(base|pg_)' OFFSET 0) AS directories,
+             pg_ls_dir(path, true, false) AS name)
+    SELECT count(pg_read_binary_file(path, 0, 1, true)) FROM files WHERE NOT is_directory";
+
 #[derive(Default)]
 pub(super) struct State {
     /// The term of the latest rewind. If that was not enough, a base backup follows.
-    rewound_in: Option<u64>,
-    /// The server has yet to become consistent after that rewind, which needs the log of that term's primary.
-    is_pending: bool,
+    pub rewound_in: Option<u64>,
+    /// The term of a rewind after which the server has yet to become consistent.
+    pub pending_rewind: Option<u64>,
+    /// The occasion of the last failure, and the time of the next try.
+    retry: Option<(Occasion, Instant)>,
+    failed_backups: u32,
+    has_filled_disk: bool,
+}
+
+/// A new primary, or an administrator's request, is a reason to try again at once.
+type Occasion = (u64, Option<u64>);
+
+fn occasion(assignment: &Assignment) -> Occasion {
+    (assignment.instruction.term, assignment.context.as_ref().and_then(|context| context.discard))
 }
 
 impl State {
-    pub fn is_rewound(&self) -> bool {
-        self.is_pending
-    }
-
-    /// Returns whether there was an unfinished rewind of an earlier term. Its data then counts as deleted.
-    pub fn abandon_rewind_before(&mut self, term: u64) -> bool {
-        self.rewound_in < Some(term) && std::mem::take(&mut self.is_pending)
+    pub fn may_try(&self, assignment: &Assignment) -> bool {
+        self.retry.is_none_or(|(failed, due)| failed != occasion(assignment) || Instant::now() >= due)
     }
 }
 
@@ -38,18 +60,37 @@ impl Supervisor {
     pub(super) async fn create_data(&mut self, assignment: &Assignment) -> Result<Duration> {
         self.update_report(|report| (report.data_id, report.status) = (None, Status::Empty));
         match assignment.instruction.action {
-            Action::Initialize => self.initialize().await.map(|()| BUSY),
-            Action::Follow(_) => {
-                let result =
-                    async { self.take_base_backup(assignment, &self.reach_upstream(assignment).await?).await }.await;
-                self.retry_if_failed(result)
+            Action::Initialize => self.initialize().await?,
+            Action::Follow(_) if is_in_maintenance(assignment) => {
+                self.set_problem(Topic::Replication, Some("its base backup waits until maintenance mode ends".into()));
+                return Ok(IDLE);
             }
-            _ => Ok(IDLE),
+            Action::Follow(_) if self.rebuild.may_try(assignment) => {
+                let result = self.take_base_backup(assignment).await;
+                self.retry_if_failed(assignment, result).await?;
+            }
+            _ => return Ok(IDLE),
         }
+        Ok(BUSY)
+    }
+
+    /// Replaces data that an administrator has given up, and on which the server may not even start.
+    pub(super) async fn replace_data(&mut self, assignment: &Assignment) -> Result<()> {
+        self.stop_server().await?;
+        let id = self.known_id()?;
+        self.update_report(|report| report.data_id = id);
+        if let (Ok(control), Action::Follow(upstream)) =
+            (self.programs.control(&self.data).await, &assignment.instruction.action)
+        {
+            self.segment_bytes = control.segment_bytes;
+            self.take_over_archiving(&Wal { system: control.system, ..Wal::default() }, &upstream.status.wal).await?;
+        }
+        let result = self.take_base_backup(assignment).await;
+        self.retry_if_failed(assignment, result).await
     }
 
     async fn initialize(&self) -> Result<()> {
-        let (staging, password_file) = (self.delete_data().await?, self.config.local_file("initial-password"));
+        let (staging, password_file) = (self.replacement.begin(&[])?, self.config.local_file("initial-password"));
         let staging = staging.to_string_lossy();
         let mut arguments = vec![
             "--pgdata",
@@ -69,7 +110,8 @@ impl Supervisor {
         result?;
         let rules = Path::new(&*staging).join("pg_hba.conf");
         write_durably(&rules, &(read_if_present(&rules)? + REMOTE_CLIENTS))?;
-        self.data.finish_replacement()
+        mark_as_standby(Path::new(&*staging))?;
+        self.replacement.commit()
     }
 
     pub(super) async fn rebuild(
@@ -77,41 +119,56 @@ impl Supervisor {
         assignment: &Assignment,
         upstream: &Upstream,
         own: &Wal,
-    ) -> Result<Duration> {
+        may_rewind: bool,
+    ) -> Result<()> {
         let result = async {
-            let source = self.reach_upstream(assignment).await?;
             self.save_diverged_log(&upstream.status.wal, own).await?;
-            self.stop_server().await?;
-            let is_first_try = self.rebuild.rewound_in.replace(upstream.status.term) != Some(upstream.status.term);
-            if upstream.rejoin(own) == Rejoin::Rewind && is_first_try {
-                self.rewind(assignment, &source).await
+            if may_rewind && self.query_primary(assignment, READ_LOOSE_FILES).await.is_ok() {
+                self.rewind(assignment).await
             } else {
-                self.take_base_backup(assignment, &source).await
+                self.take_base_backup(assignment).await
             }
         }
         .await;
-        self.retry_if_failed(result)
+        self.retry_if_failed(assignment, result).await
     }
 
-    fn retry_if_failed(&mut self, result: Result<()>) -> Result<Duration> {
-        if matches!(result, Ok(()) | Err(Error::Program { .. })) {
-            self.set_problem(Topic::Replication, result.as_ref().err().map(Error::to_string));
-            return Ok(if result.is_ok() { BUSY } else { RETRY });
+    async fn retry_if_failed(&mut self, assignment: &Assignment, result: Result<()>) -> Result<()> {
+        let error = match result {
+            Err(error @ Error::Unresponsive(_)) => return Err(error),
+            result => result.err(),
+        };
+        let replacement = self.replacement.clone();
+        blocking(move || replacement.recover()).await?;
+        let state = &mut self.rebuild;
+        match &error {
+            Some(Error::Program { program: "pg_basebackup", reason }) => {
+                state.failed_backups += 1;
+                state.has_filled_disk = reason.contains("No space left") || reason.contains("quota exceeded");
+            }
+            Some(Error::NoRoom) => state.failed_backups += 1,
+            Some(_) => {}
+            None => (state.failed_backups, state.has_filled_disk) = (0, false),
         }
-        result.map(|()| BUSY)
+        state.retry =
+            error.as_ref().map(|_| (occasion(assignment), Instant::now() + retry_delay(state.failed_backups)));
+        let problem = error.map(|error| match state.has_filled_disk && self.data.id().is_ok() {
+            true => Error::NoRoom.to_string(),
+            false => error.to_string(),
+        });
+        self.set_problem(Topic::Replication, problem);
+        Ok(())
     }
 
-    /// Nothing is discarded until the primary has proved that it is there to replace it.
-    async fn reach_upstream(&self, assignment: &Assignment) -> Result<String> {
-        let source =
-            self.config.conninfo(&assignment.upstream_hosts, "quorate_rebuild") + " target_session_attrs=primary";
-        let arguments = ["-XAtw", "-c", "SELECT", &source];
-        let reached = self
-            .during_term(assignment, within(self.config.response_timeout, self.programs.output("psql", &arguments)))
-            .await;
-        reached
-            .map_err(|error| Error::Program { program: "the connection to the primary", reason: error.to_string() })?;
-        Ok(source)
+    fn source(&self, assignment: &Assignment) -> String {
+        self.config.conninfo(&assignment.upstream_hosts, "quorate_rebuild") + " target_session_attrs=primary"
+    }
+
+    async fn query_primary(&self, assignment: &Assignment, query: &str) -> Result<String> {
+        let arguments = ["-XAtw", "-c", query, &self.source(assignment)];
+        let output = within(self.config.response_timeout, self.programs.output("psql", &arguments));
+        let result = self.during_term(assignment, output).await;
+        result.map_err(|error| Error::Program { program: "the connection to the primary", reason: error.to_string() })
     }
 
     /// Cancels the work when its primary is gone, because a connection to a dead machine takes long to fail.
@@ -139,51 +196,102 @@ impl Supervisor {
         .await
     }
 
-    async fn rewind(&mut self, assignment: &Assignment, source: &str) -> Result<()> {
-        let report = |percent| self.set_status(Status::Rewinding { percent });
-        report(0);
+    async fn rewind(&mut self, assignment: &Assignment) -> Result<()> {
+        let term = assignment.instruction.term;
+        self.set_status(Status::Rewinding { percent: 0 });
+        self.stop_server().await?;
+        self.archive_before_rewind().await?;
+        self.rebuild.rewound_in = Some(term);
         self.data.begin_rewind()?;
-        let arguments =
-            ["--target-pgdata", &self.data.path.to_string_lossy(), "--source-server", source, "--no-ensure-shutdown"];
-        self.during_term(assignment, self.programs.run_with_progress("pg_rewind", &arguments, report)).await?;
+        let has_begun_to_copy = Cell::new(false);
+        let report = |percent| {
+            has_begun_to_copy.set(true);
+            self.set_status(Status::Rewinding { percent });
+        };
+        let (target, source) = (self.data.path.to_string_lossy(), self.source(assignment));
+        let arguments = ["--target-pgdata", &target, "--source-server", &source, "--no-ensure-shutdown"];
+        let result =
+            self.during_term(assignment, self.programs.run_with_progress("pg_rewind", &arguments, report)).await;
+        if matches!(result, Err(Error::Program { program: "pg_rewind", .. })) && !has_begun_to_copy.get() {
+            self.data.finish_rewind()?;
+        }
+        result?;
+        self.archiving.backlog.forget_copied_statuses()?;
         // `pg_rewind` also succeeds if neither server has the segment at which recovery has to begin.
         let label = read_if_present(&self.data.path.join("backup_label"))?;
-        self.rebuild.is_pending = can_recover(&label, &file_names(&self.wal_files.0)?);
+        self.rebuild.pending_rewind = can_recover(&label, &file_names(&self.wal_files.0)?).then_some(term);
         Ok(())
     }
 
     pub(super) fn finish_rewind(&mut self) -> Result<()> {
-        if std::mem::take(&mut self.rebuild.is_pending) { self.data.finish_rewind() } else { Ok(()) }
+        if self.rebuild.pending_rewind.take().is_some() { self.data.finish_rewind() } else { Ok(()) }
     }
 
-    async fn take_base_backup(&self, assignment: &Assignment, source: &str) -> Result<()> {
-        let report = |percent| {
-            self.update_report(|report| (report.data_id, report.status) = (None, Status::Copying { percent }))
-        };
+    async fn take_base_backup(&mut self, assignment: &Assignment) -> Result<()> {
+        let layout = self.query_primary(assignment, LAYOUT).await?;
+        let (version, tablespaces) =
+            (layout.lines().next().unwrap_or_default(), layout.lines().skip(1).map(PathBuf::from));
+        let (tablespaces, log) = (Vec::from_iter(tablespaces), self.data.log_directory());
+        let is_given_up = is_given_up(assignment, self.known_id()?);
+        let programs = Programs::find(&self.config, version)?;
+        let others = Vec::from_iter(tablespaces.iter().chain(&log).cloned());
+        others.iter().try_for_each(|directory| check_mounted(directory, assignment.context.as_ref()))?;
+        for location in tablespaces.iter().filter(|_| !is_given_up) {
+            self.replacement.check_tablespace(location, version)?;
+        }
+        self.make_room(is_given_up).await?;
+        let replacement = self.replacement.clone();
+        let staging = blocking(move || replacement.begin(&others)).await?;
+        let escaped = |path: &Path| path.to_string_lossy().replace('=', "\\=");
+        let mut arguments =
+            vec![format!("--pgdata={}", staging.display()), format!("--dbname={}", self.source(assignment))];
+        arguments.extend(
+            tablespaces
+                .iter()
+                .map(|it| format!("--tablespace-mapping={}={}", escaped(it), escaped(&it.join(BUILDING)))),
+        );
+        arguments.extend(log.map(|log| format!("--waldir={}", log.join(BUILDING).display())));
+        let options = ["--checkpoint=fast", "--no-manifest", "--no-password", "--no-clean"];
+        let arguments = Vec::from_iter(arguments.iter().map(String::as_str).chain(options));
+        let report = |percent| self.set_status(Status::Copying { percent });
         report(0);
-        let staging = self.delete_data().await?;
-        let arguments = [
-            "--pgdata",
-            &staging.to_string_lossy(),
-            "--dbname",
-            source,
-            "--checkpoint=fast",
-            "--no-manifest",
-            "--no-password",
-            "--no-clean",
-        ];
-        self.during_term(assignment, self.programs.run_with_progress("pg_basebackup", &arguments, report)).await?;
-        self.data.finish_replacement()
+        self.during_term(assignment, programs.run_with_progress("pg_basebackup", &arguments, report)).await?;
+        mark_as_standby(&staging)?;
+        self.stop_server().await?;
+        self.update_report(|report| report.data_id = None);
+        self.rebuild.pending_rewind = None;
+        let replacement = self.replacement.clone();
+        blocking(move || replacement.commit()).await
     }
 
-    async fn delete_data(&self) -> Result<PathBuf> {
-        let data = self.data.clone();
-        blocking(move || data.begin_replacement()).await
+    /// Fails for a directory with other files than a database, which no request deletes. A missing control file counts as
+    /// no data.
+    fn known_id(&self) -> Result<Option<u64>> {
+        match self.data.usable_id() {
+            Err(error @ Error::NotEmpty(_)) => Err(error),
+            id => Ok(id.ok().flatten()),
+        }
+    }
+
+    /// The old data goes before the new is complete only if an administrator has given it up.
+    async fn make_room(&mut self, is_given_up: bool) -> Result<()> {
+        let replacement = self.replacement.clone();
+        if !self.data.path.join(DISCARDED).exists() {
+            let copy = replacement.clone();
+            match (blocking(move || copy.has_room()).await?, is_given_up) {
+                (false, false) => return Err(Error::NoRoom),
+                (true, _) if !is_given_up || !self.rebuild.has_filled_disk => return Ok(()),
+                _ => {}
+            }
+        }
+        self.stop_server().await?;
+        self.update_report(|report| (report.data_id, report.status) = (None, Status::Empty));
+        blocking(move || replacement.discard_old()).await
     }
 }
 
-async fn blocking<T: Send + 'static>(work: impl FnOnce() -> T + Send + 'static) -> T {
-    spawn_blocking(work).await.expect("the work does not panic")
+fn mark_as_standby(data: &Path) -> Result<()> {
+    write_durably(&data.join("standby.signal"), "")
 }
 
 /// Returns whether the segment is there at which a `backup_label` begins recovery. `pg_rewind` writes no label if it had

@@ -1,26 +1,39 @@
-//! Applies settings and client rules. Invalid ones reach all replicas at once, so the last valid ones stay in effect.
+//! Applies settings and client rules. A mistake often reaches all replicas at once, so the last valid ones stay in effect.
 
 use super::{Supervisor, Topic};
-use crate::config_files::{RoleSettings, settings_text};
+use crate::config_files::{ALTER_SYSTEM_FILE, LAST_WORKING_FILE, RoleSettings, Variant, settings_text};
 use crate::connection::Connection;
-use crate::data_directory::{read_if_present, write, write_durably};
+use crate::data_directory::{read_if_present, remove, write, write_durably};
 use crate::error::{Error, Result};
+use crate::file_settings::{self, Entry, Origin};
 use replication::request::Assignment;
 use std::path::Path;
 
-/// A standby needs these at least as high as its last primary had them. Each has its label in `pg_controldata`.
-const LIMITS: [(&str, &str); 5] = [
-    ("max_connections", "max_connections"),
-    ("max_locks_per_transaction", "max_locks_per_xact"),
-    ("max_prepared_transactions", "max_prepared_xacts"),
-    ("max_wal_senders", "max_wal_senders"),
-    ("max_worker_processes", "max_worker_processes"),
-];
+const SETTINGS_FILE: &str = "settings.conf";
+const CANDIDATE_FILE: &str = "candidate.conf";
+const LAST_WORKING_ALTERED_FILE: &str = "last-working.auto.conf";
+const REJECTED_FILE: &str = "rejected.auto.conf";
+/// The first version that can copy logical slots to standbys.
+const SLOT_SYNCHRONIZATION_VERSION: u32 = 17;
 
 #[derive(Default)]
 pub(super) struct State {
+    pub variant: Variant,
+    /// The property Settings as it was last examined.
     examined: Option<Vec<String>>,
-    pub raised_limits: Vec<String>,
+    commit_level: &'static str,
+    /// The entries of the files when the server opened, and when they were last found valid.
+    at_start: Option<Vec<Entry>>,
+    valid: Option<Vec<Entry>>,
+    /// A start has failed with files that are valid as far as a check can tell.
+    has_start_failed: bool,
+    /// This start has set the file of ALTER SYSTEM aside, and has yet to show that this helps.
+    has_rejected: bool,
+}
+
+/// Returns the message of `postgres -C` without the prefix of its log.
+fn reason_of(error: &Error) -> String {
+    error.to_string().rsplit(":  ").next().unwrap_or_default().to_owned()
 }
 
 impl Supervisor {
@@ -35,19 +48,27 @@ impl Supervisor {
             true => self.config.client_rules(&assignment.client_authentication)?,
             false => String::new(),
         };
-        let has_new_rules = self.server().client_rules != rules;
-        let has_changed = self.install_settings(assignment).await? || has_new_rules || self.server().role != role;
+        let (has_new_rules, variant) = (self.server().client_rules != rules, self.settings.variant);
+        let is_loaded = self.server().role == role && self.server().variant == variant;
+        let has_changed = self.install_settings(assignment).await? || has_new_rules || !is_loaded;
         if !has_changed && self.is_in_effect(connection, &role).await? {
             return Ok(());
         }
         if has_new_rules {
             self.install_client_rules(connection, &rules).await?;
         }
-        self.config.write_main_file(&role)?;
-        self.server().reload().await?;
-        if !self.is_in_effect(connection, &role).await? {
-            return Err(Error::NotReloaded);
+        loop {
+            self.config.write_main_file(&role, self.settings.variant)?;
+            self.server().reload().await?;
+            if self.is_in_effect(connection, &role).await? {
+                break;
+            }
+            // A reload ignores all files if one of them has an error.
+            if self.configured_value("port", "postgresql.conf").await.is_ok() || !self.fall_back()? {
+                return Err(Error::NotReloaded);
+            }
         }
+        self.server().variant = self.settings.variant;
         (self.server().role, self.server().client_rules) = (role, rules);
         Ok(())
     }
@@ -66,21 +87,34 @@ impl Supervisor {
         if self.settings.examined.as_ref() == Some(&assignment.settings) {
             return Ok(false);
         }
-        let (text, candidate) = (settings_text(&assignment.settings), self.config.local_file("candidate.conf"));
-        write(Path::new(&candidate), &text)?;
-        let error = self.configured_value("port", &candidate).await.err();
+        let text = settings_text(&assignment.settings);
+        let error = self.check_candidate(&text).await.err();
         if error.is_none() {
-            write_durably(&self.config.local_directory().join("settings.conf"), &text)?;
+            write_durably(&self.config.local_directory().join(SETTINGS_FILE), &text)?;
         }
-        let reason = error.map(|error| error.to_string().rsplit(":  ").next().unwrap_or_default().to_owned());
-        self.set_problem(Topic::Settings, reason.map(|reason| format!("its new Settings are not used: {reason}")));
+        self.set_problem(
+            Topic::Settings,
+            error.map(|error| format!("its new Settings are not used: {}", reason_of(&error))),
+        );
         self.settings.examined = Some(assignment.settings.clone());
         Ok(true)
     }
 
-    async fn configured_value(&self, name: &str, file: &str) -> Result<String> {
-        let data = self.data.path.to_string_lossy();
-        self.programs.output("postgres", &["-C", name, "-D", &data, "-c", &format!("config_file={file}")]).await
+    async fn check_candidate(&self, text: &str) -> Result<()> {
+        write(&self.config.local_directory().join(CANDIDATE_FILE), text)?;
+        self.configured_value("port", CANDIDATE_FILE).await.map(drop)
+    }
+
+    pub(super) async fn configured_value(&self, name: &str, local_file: &str) -> Result<String> {
+        self.programs.configured_value(&self.data, &self.config.local_file(local_file), name).await
+    }
+
+    /// Returns `synchronous_commit` for a start. It is on the command line, where nothing can weaken it.
+    pub(super) async fn choose_commit_level(&mut self) -> &'static str {
+        // With an error in the files, the start fails and says why.
+        let configured = self.configured_value("synchronous_commit", "postgresql.conf").await.unwrap_or_default();
+        (self.settings.commit_level, self.settings.at_start) = (file_settings::safe_commit_level(&configured), None);
+        self.settings.commit_level
     }
 
     async fn install_client_rules(&mut self, connection: &Connection, rules: &str) -> Result<()> {
@@ -104,29 +138,130 @@ impl Supervisor {
         }
     }
 
-    pub(super) async fn report_pending_restart(&mut self, connection: &Connection) -> Result<()> {
-        let row = connection.row("SELECT string_agg(name, ', ') FROM pg_settings WHERE pending_restart").await?;
-        self.set_problem(
-            Topic::Restart,
-            (!row.text(0).is_empty()).then(|| format!("it needs a restart for {}", row.text(0))),
-        );
+    /// Goes one step further back: first to the last working files, then also to the last working ALTER SYSTEM. Returns
+    /// whether there was such a step.
+    fn fall_back(&mut self) -> Result<bool> {
+        let local = self.config.local_directory();
+        if !local.join(LAST_WORKING_FILE).exists() {
+            return Ok(false);
+        }
+        if !std::mem::replace(&mut self.settings.variant.is_last_working, true) {
+            return Ok(true);
+        }
+        let path = self.data.path.join(ALTER_SYSTEM_FILE);
+        let (altered, working) = (read_if_present(&path)?, read_if_present(&local.join(LAST_WORKING_ALTERED_FILE))?);
+        if altered == working || altered.lines().all(|line| line.starts_with('#')) {
+            return Ok(false);
+        }
+        write_durably(&local.join(REJECTED_FILE), &altered)?;
+        write_durably(&path, &working).map(|()| true)
+    }
+
+    /// Returns whether another start may succeed.
+    pub(super) fn fall_back_after_start(&mut self, cause: &str) -> Result<bool> {
+        let is_first = !self.settings.variant.is_last_working;
+        let may_retry = self.fall_back()?;
+        self.settings.has_rejected |= may_retry && !is_first;
+        if may_retry && is_first {
+            (self.settings.has_start_failed, self.settings.valid) = (true, None);
+            let problem = format!("it has started with the last configuration that worked, because of: {cause}");
+            self.set_problem(Topic::Configuration, Some(problem));
+        }
+        Ok(may_retry)
+    }
+
+    /// Gives the file of ALTER SYSTEM back if the server does not start without it either.
+    pub(super) fn undo_rejection(&mut self) -> Result<()> {
+        if !std::mem::take(&mut self.settings.has_rejected) {
+            return Ok(());
+        }
+        let rejected = self.config.local_directory().join(REJECTED_FILE);
+        write_durably(&self.data.path.join(ALTER_SYSTEM_FILE), &read_if_present(&rejected)?)?;
+        remove(&rejected)
+    }
+
+    async fn read_entries(&self, connection: &Connection) -> Result<Vec<Entry>> {
+        let local = self.config.local_directory();
+        let origin = |file: &Path| match file.strip_prefix(&local).ok().and_then(Path::to_str) {
+            Some(SETTINGS_FILE | LAST_WORKING_FILE) => Origin::Property,
+            Some("postgresql.conf") => Origin::Generated,
+            _ if file.ends_with(ALTER_SYSTEM_FILE) => Origin::AlterSystem,
+            _ => Origin::Administrator,
+        };
+        // A line with a syntax error has no name.
+        let rows =
+            connection.rows("SELECT sourcefile, lower(name), setting FROM pg_file_settings ORDER BY seqno").await?;
+        let entries = rows.iter().map(|row| Entry {
+            origin: origin(row.text(0).as_ref()),
+            name: row.text(1).into(),
+            value: row.text(2).into(),
+        });
+        Ok(entries.filter(|entry| entry.origin != Origin::Generated).collect())
+    }
+
+    /// Does nothing unless the server has just opened.
+    pub(super) async fn note_start_settings(&mut self, connection: &Connection) -> Result<()> {
+        if self.settings.at_start.is_none() {
+            let is_logical = connection.row("SHOW wal_level").await?.text(0) == "logical";
+            self.settings.variant.synchronizes_slots = is_logical && self.version >= SLOT_SYNCHRONIZATION_VERSION;
+            (self.settings.at_start, self.settings.has_rejected) = (Some(self.read_entries(connection).await?), false);
+            self.settings.valid = None;
+        }
         Ok(())
     }
 
-    /// Returns whether a failed start may succeed with higher limits.
-    pub(super) async fn raise_limits(&mut self) -> Result<bool> {
-        let control = self.programs.output("pg_controldata", &[&self.data.path.to_string_lossy()]).await?;
-        let mut raised = Vec::new();
-        for (name, label) in LIMITS {
-            let needed =
-                control.lines().find_map(|line| line.strip_prefix(label)?.rsplit(' ').next()?.parse::<u32>().ok());
-            let configured =
-                self.configured_value(name, &self.config.local_file("postgresql.conf")).await?.parse().ok();
-            raised.extend(needed.filter(|_| needed > configured).map(|needed| format!("{name}={needed}")));
+    /// Reports errors in the files and what needs a restart. Valid files are saved, and used again if they were not.
+    pub(super) async fn review_configuration(&mut self, connection: &Connection) -> Result<()> {
+        let rejected = self.config.local_directory().join(REJECTED_FILE);
+        let problem = format!(
+            "its settings from ALTER SYSTEM had an error; correct those in {} and delete that file",
+            rejected.display()
+        );
+        self.set_problem(Topic::AlterSystem, rejected.exists().then_some(problem));
+        let entries = self.read_entries(connection).await?;
+        if self.settings.variant.is_last_working || self.settings.valid.as_ref() != Some(&entries) {
+            if let Err(error) = self.check_candidate(&self.config.includes()).await {
+                let problem = format!("it keeps the last configuration that worked, because of: {}", reason_of(&error));
+                self.set_problem(Topic::Configuration, Some(problem));
+                (self.settings.has_start_failed, self.settings.valid) = (false, None);
+                return Ok(());
+            }
+            // The error that was blamed on the Settings may have been in the file of ALTER SYSTEM.
+            self.settings
+                .examined
+                .take_if(|_| self.problems.contains_key(&Topic::Settings) && self.settings.valid.is_none());
+            if std::mem::take(&mut self.settings.variant.is_last_working) {
+                return Ok(());
+            }
+            // After a failed start, the first valid files are still those that have failed.
+            if !std::mem::take(&mut self.settings.has_start_failed) {
+                self.set_problem(Topic::Configuration, None);
+            }
+            self.accept_entries(connection, &entries).await?;
         }
-        let problem =
-            format!("it runs with {}, because a standby cannot have less than its last primary", raised.join(", "));
-        self.set_problem(Topic::Limits, (!raised.is_empty()).then_some(problem));
-        Ok(std::mem::replace(&mut self.settings.raised_limits, raised) != self.settings.raised_limits)
+        let checksums = file_settings::checksums(&entries, &self.config.client_rules(&[])?);
+        self.update_report(|report| report.details.configuration = checksums);
+        self.settings.valid = Some(entries);
+        Ok(())
+    }
+
+    async fn accept_entries(&mut self, connection: &Connection, entries: &[Entry]) -> Result<()> {
+        let query = "SELECT lower(name), source <> 'command line' AND source <> 'override', pending_restart
+            FROM pg_settings WHERE context = 'postmaster'";
+        let (rows, at_start) = (connection.rows(query).await?, self.settings.at_start.as_deref().unwrap_or_default());
+        let unproven = Vec::from_iter(rows.iter().map(|row| row.text(0).to_owned()));
+        let texts = file_settings::last_working(entries, at_start, &unproven);
+        for (name, text) in [LAST_WORKING_FILE, LAST_WORKING_ALTERED_FILE].into_iter().zip(texts).rev() {
+            write_durably(&self.config.local_directory().join(name), &text)?;
+        }
+        // Before a reload, PostgreSQL does not flag a setting that was removed from the files.
+        let is_removed = |name: &str| entries.iter().all(|entry| entry.name != name);
+        let flagged = rows
+            .iter()
+            .filter(|row| row.is_true(1) && (row.is_true(2) || is_removed(row.text(0))))
+            .map(|row| row.text(0));
+        let pending = file_settings::pending_restart(entries, at_start, flagged, self.settings.commit_level).join(", ");
+        self.set_problem(Topic::Restart, (!pending.is_empty()).then(|| format!("it needs a restart for {pending}")));
+        Ok(())
     }
 }

@@ -1,38 +1,44 @@
 //! A server in recovery: detaches it, reads its position, and attaches it to another server.
 
+use super::decisions::{Join, choose_join, is_in_maintenance};
 use super::{BUSY, IDLE, Supervisor, Topic};
 use crate::config_files::{RoleSettings, quote, standby_name};
 use crate::connection::{Connection, within};
 use crate::data_directory::remove;
 use crate::error::{Error, Result};
+use crate::server_log::last_error;
 use crate::slots::slot_name;
 use crate::wal_files::parse_lsn;
 use replication::request::Assignment;
-use replication::streaming::{Action, Position, Rejoin, Status, Upstream, Wal};
+use replication::streaming::{Position, Status, Upstream, Wal};
 use rustix::process::{Pid, Signal, kill_process};
 use std::time::{Duration, Instant};
 
 /// Time without progress after which a standby is examined again.
 const STALL_TIMEOUT: Duration = Duration::from_secs(5);
-/// Time after which a server that has not opened by itself gets more of the log from the primary.
-const RECOVERY_GRACE: Duration = Duration::from_secs(30);
 
 /// The startup process waits for this event only when it has tried all sources of the log, and it reads new settings
-/// before it tries again.
+/// before it tries again. While it waits for a reader, it reads no settings, so the readers' sessions are ended.
 const IS_DETACHED: &str = "SELECT pg_wal_replay_resume() WHERE pg_is_wal_replay_paused();
+    SELECT pg_terminate_backend(pid) FROM pg_stat_activity
+    WHERE backend_type = 'client backend' AND state <> 'idle' AND pid <> pg_backend_pid() AND EXISTS (
+        SELECT FROM pg_stat_activity WHERE backend_type = 'startup'
+        AND (wait_event LIKE 'RecoveryConflict%' OR wait_event_type IN ('Lock', 'BufferPin')));
     SELECT EXISTS (SELECT FROM pg_stat_activity WHERE backend_type = 'startup' AND wait_event = 'RecoveryRetrieveRetryInterval')
         AND NOT EXISTS (SELECT FROM pg_stat_wal_receiver),
     pg_last_wal_receive_lsn(), pg_size_bytes(current_setting('wal_segment_size')),
     (SELECT pid FROM pg_stat_wal_receiver WHERE status = 'waiting')";
-const PROGRESS: &str =
-    "SELECT EXISTS (SELECT FROM pg_stat_wal_receiver WHERE status = 'streaming'), pg_last_wal_replay_lsn()";
+const PROGRESS: &str = "SELECT EXISTS (SELECT FROM pg_stat_wal_receiver WHERE status = 'streaming'), pg_last_wal_replay_lsn(), pg_is_wal_replay_paused()";
 
 #[derive(Default)]
 pub(super) struct State {
     /// The server's log, for as long as it stays detached.
-    detached: Option<Wal>,
+    pub detached: Option<Wal>,
     /// The term whose primary the server follows.
-    following: Option<u64>,
+    pub following: Option<u64>,
+    /// When a closed server began to wait for more of the log.
+    pub waiting_since: Option<Instant>,
+    is_paused: bool,
     stalled_since: Option<Instant>,
     replayed_lsn: u64,
 }
@@ -50,9 +56,22 @@ impl Supervisor {
         connection: &Connection,
         assignment: &Assignment,
     ) -> Result<Duration> {
-        let Some(wal) = self.detach(connection, assignment).await? else { return Ok(BUSY) };
-        self.set_status(Status::Detached { term: assignment.instruction.term, wal });
+        if self.detach(connection, assignment).await?.is_none() {
+            return Ok(BUSY);
+        }
+        self.report_detached(assignment);
         Ok(IDLE)
+    }
+
+    pub(super) fn report_detached(&self, assignment: &Assignment) {
+        let wal = self.standby.detached.clone().expect("the position is known");
+        self.note_first_position();
+        self.set_status(Status::Detached { term: assignment.instruction.term, wal });
+    }
+
+    pub(super) fn note_first_position(&self) {
+        let end = self.standby.detached.as_ref().map(|wal| wal.end);
+        self.update_report(|report| report.started_at = report.started_at.or(end));
     }
 
     /// Returns the server's log once it can no longer grow. With `None`, the server may have been stopped.
@@ -80,8 +99,9 @@ impl Supervisor {
             self.stop_server().await?;
             unreached.iter().try_for_each(|path| remove(path))?;
         } else if !is_behind {
-            self.update_report(|report| report.started_at = report.started_at.or(Some(wal.end)));
             self.standby.detached = Some(wal);
+            self.note_first_position();
+            self.set_problem(Topic::Replay, None);
         }
         Ok(self.standby.detached.clone())
     }
@@ -119,28 +139,51 @@ impl Supervisor {
         Ok(BUSY)
     }
 
-    /// A rewound or restored server may need more of the log to become consistent.
-    pub(super) async fn assist_recovery(&mut self, assignment: &Assignment) -> Result<Duration> {
-        let (elapsed, has_primary) =
-            (self.server().started.elapsed(), matches!(assignment.instruction.action, Action::Follow(_)));
-        let should_stream = has_primary && elapsed > if self.rebuild.is_rewound() { IDLE } else { RECOVERY_GRACE };
-        let role = if should_stream { self.unnamed_standby(assignment) } else { RoleSettings::detached() };
-        if self.server().role != role {
-            self.config.write_main_file(&role)?;
-            // A server that does not listen yet may not handle the signal either.
-            self.server().endpoint.ping().await?;
-            self.server().reload().await?;
-            self.server().role = role;
-        }
-        Ok(BUSY)
-    }
-
     /// Returns the settings to stream without confirming anything.
-    fn unnamed_standby(&self, assignment: &Assignment) -> RoleSettings {
+    pub(super) fn unnamed_standby(&self, assignment: &Assignment) -> RoleSettings {
         RoleSettings {
             primary_conninfo: self.config.conninfo(&assignment.upstream_hosts, "quorate_recovery"),
             ..RoleSettings::detached()
         }
+    }
+
+    pub(super) fn named_standby(&self, assignment: &Assignment) -> RoleSettings {
+        let name = standby_name(self.config.node, assignment.instruction.term);
+        let primary_conninfo = self.config.conninfo(&assignment.upstream_hosts, &name);
+        RoleSettings { primary_conninfo, slot: slot_name(self.config.node), ..RoleSettings::detached() }
+    }
+
+    /// Prepares a detached server for its primary. Returns the pause until the next step, unless it may stream now.
+    pub(super) async fn join(
+        &mut self,
+        assignment: &Assignment,
+        upstream: &Upstream,
+        own: &Wal,
+    ) -> Result<Option<Duration>> {
+        let term = assignment.instruction.term;
+        let (has_rewound, may_rebuild) = (self.rebuild.rewound_in == Some(term), self.rebuild.may_try(assignment));
+        let join = choose_join(assignment, upstream, own, has_rewound, may_rebuild);
+        if join != Join::Refuse {
+            self.take_over_archiving(own, &upstream.status.wal).await?;
+        }
+        let problem = match join {
+            Join::Stream => {
+                self.standby = State { following: Some(term), ..State::default() };
+                return Ok(None);
+            }
+            Join::Rewind | Join::BaseBackup => {
+                self.rebuild(assignment, upstream, own, join == Join::Rewind).await?;
+                return Ok(Some(BUSY));
+            }
+            Join::Wait => None,
+            Join::WaitForMaintenance => Some("it has to be rewound or copied, which waits until maintenance mode ends"),
+            Join::Refuse => Some(
+                "it has another database or a newer history than the primary; `quorate replica rebuild` replaces its data",
+            ),
+        };
+        problem.into_iter().for_each(|problem| self.set_problem(Topic::Replication, Some(problem.into())));
+        self.report_detached(assignment);
+        Ok(Some(IDLE))
     }
 
     pub(super) async fn follow(
@@ -149,36 +192,28 @@ impl Supervisor {
         assignment: &Assignment,
         upstream: &Upstream,
     ) -> Result<Duration> {
-        let (term, node) = (assignment.instruction.term, self.config.node);
+        let term = assignment.instruction.term;
         if self.standby.following != Some(term) {
             let Some(wal) = self.detach(connection, assignment).await? else { return Ok(BUSY) };
-            match upstream.rejoin(&wal) {
-                Rejoin::Stream => self.standby = State { following: Some(term), ..State::default() },
-                Rejoin::Refuse => {
-                    let path = self.data.path.display();
-                    self.set_problem(Topic::Replication, Some(format!("it has another database or a newer history than the primary; take it offline and move {path} away")));
-                    return self.report_position(connection, assignment).await;
-                }
-                Rejoin::Rewind if !upstream.status.has_checkpoint => {
-                    return self.report_position(connection, assignment).await;
-                }
-                Rejoin::Rewind | Rejoin::BaseBackup => return self.rebuild(assignment, upstream, &wal).await,
+            if let Some(pause) = self.join(assignment, upstream, &wal).await? {
+                return Ok(pause);
             }
         }
         self.set_status(Status::Standby { term });
-        let primary_conninfo = self.config.conninfo(&assignment.upstream_hosts, &standby_name(node, term));
-        self.configure(
-            connection,
-            assignment,
-            RoleSettings { primary_conninfo, slot: slot_name(node), ..RoleSettings::detached() },
-        )
-        .await?;
+        self.configure(connection, assignment, self.named_standby(assignment)).await?;
         let row = connection.row(PROGRESS).await?;
-        let is_streaming = row.is_true(0);
+        let (is_streaming, is_paused) = (row.is_true(0), row.is_true(2));
+        let is_new_pause = is_paused && !is_in_maintenance(assignment) && !self.standby.is_paused;
+        self.standby.is_paused = is_paused && !is_in_maintenance(assignment);
+        if is_new_pause && self.has_outgrown_limits(connection).await? {
+            return self.stop_server().await.map(|()| BUSY);
+        }
+        self.set_problem(Topic::Replay, is_paused.then(|| "its replay is paused".into()));
         // Streaming pauses at the end of each old timeline, until replay has reached it.
         let is_replaying = std::mem::replace(&mut self.standby.replayed_lsn, row.lsn(1)?) != row.lsn(1)?;
         if self.standby.has_stalled(!is_streaming && !is_replaying) {
-            let problem = format!("it cannot stream from the primary: {}", self.server().last_error());
+            let log = self.server.as_ref().map(|server| server.log(&self.data)).unwrap_or_default();
+            let problem = format!("it cannot stream from the primary: {}", last_error(&log).unwrap_or("see its log"));
             self.set_problem(Topic::Replication, Some(problem));
             self.standby.following = None;
         } else if is_streaming {

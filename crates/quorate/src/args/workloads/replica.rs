@@ -12,10 +12,23 @@ pub(crate) enum ReplicaCommand {
     ForcePromotion {
         /// The group of the database
         group: String,
-        /// The node whose database to keep, if the replicas have different ones
+        /// The node whose data becomes the database, such as a restored backup or the result of pg_upgrade
         #[arg(long)]
         node: Option<String>,
         /// Confirm that acknowledged commits may be lost; `quorate explain GROUP` shows what is known
+        #[arg(long, required = true)]
+        accept_data_loss: bool,
+    },
+    /// Replace the data of one replica by a copy of the primary
+    ///
+    /// The old data stays until the copy is complete, unless the disk has no room for both.
+    Rebuild {
+        /// The group of the database
+        group: String,
+        /// The node of the replica
+        #[arg(long)]
+        node: String,
+        /// Confirm that whatever only this replica has will be lost
         #[arg(long, required = true)]
         accept_data_loss: bool,
     },

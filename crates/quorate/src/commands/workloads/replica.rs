@@ -31,5 +31,15 @@ pub(crate) async fn run(session: &Session<'_>, command: ReplicaCommand) -> Resul
             crate::replica::call::<()>(&session.client, &request).await?;
             Ok(Outcome::done(Reply::Done, format!("{group} no longer waits for the data of its missing replicas")))
         }
+        ReplicaCommand::Rebuild { group, node, .. } => {
+            let node = session.client.node(&node).await?;
+            let sentence = format!("The replica of {group} on {} takes a new base backup", node.name);
+            if session.describe_if_planning(format!("{sentence}.")) {
+                return Ok(Outcome::default());
+            }
+            let operation = Operation::Submit(Change::Rebuild { node: node.id });
+            crate::replica::call::<()>(&session.client, &Request { resource: group, attempt: 0, operation }).await?;
+            Ok(Outcome::done(Reply::Done, format!("{sentence}; `quorate replica list` shows the progress")))
+        }
     }
 }

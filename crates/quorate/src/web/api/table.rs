@@ -188,4 +188,5 @@ pub(super) static OPERATIONS: &[Operation] = &[
     full::<DoneView>("PUT /volumes/{volume}/backup", "volume backup"),
     read::<Vec<ReplicaView>>("GET /replicas", "replica list"),
     full::<DoneView>("POST /groups/{group}/force-promotion", "replica force-promotion"),
+    full::<DoneView>("POST /groups/{group}/rebuild-replica", "replica rebuild"),
 ];

@@ -76,6 +76,7 @@ impl Apply<'_> {
         }
         self.commit(draft);
         self.raise_epochs();
+        self.distrust_replication_records(forced.node);
         let node = self.state.config.node(forced.node).name.clone();
         let text = message!(QuorumWasForced { node });
         self.record(Level::Warning, self.state.subject(&root), RULE, text, Vec::new());

@@ -179,7 +179,7 @@ impl State {
     }
 
     /// Fails if the cluster has not reached version `since`.
-    pub(crate) fn check_level(&self, since: Version) -> Result<(), Refused> {
+    pub fn check_level(&self, since: Version) -> Result<(), Refused> {
         let version = self.version();
         if since <= version || !self.is_formed() {
             return Ok(());

@@ -3,7 +3,7 @@
 use super::Statement;
 use crate::runtime::replicas::RoleKind;
 use crate::state::State;
-use model::{GroupId, shell_word};
+use model::{Feature, GroupId, shell_word};
 use replication::streaming::Election;
 use replication::{Obstacle, Record};
 
@@ -17,7 +17,15 @@ impl State {
             "quorate replica force-promotion {} --accept-data-loss",
             shell_word(&self.config.group(group).name)
         );
-        let (best, wal) = record.most_advanced()?;
+        let Some((best, wal)) = record.most_advanced() else {
+            let foreign = record.replicas.keys().find(|node| record.reported_wal(**node).is_some());
+            let node = self.node_list([*foreign.filter(|_| self.supports(Feature::ReplicaDetails))?]);
+            let text =
+                format!("The data on {node} is not that of the last primary. It can be accepted as the database.");
+            return Some(
+                Statement::new(text).with_rule("policies 35.11").next(format!("{force} --node {}", shell_word(&node))),
+            );
+        };
         let (text, next) = match record.election() {
             Election::Blocked(Obstacle::MissingReplicas(nodes) | Obstacle::UnseenReplicas(nodes))
             | Election::Waiting(nodes) => {

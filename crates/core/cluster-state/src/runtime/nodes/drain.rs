@@ -46,6 +46,9 @@ impl Apply<'_> {
     pub(crate) fn drain_node(&mut self, node: NodeId, target: Option<NodeId>, flags: u32) -> Result<Reply, Refused> {
         let flags = DrainFlags::from_bits(flags)?;
         self.state.check_drain(node, target)?;
+        if self.state.supports(Feature::ReplicaDetails) {
+            self.state.check_replicas_can_spare(node)?;
+        }
         let name = name_of_node(self.state, node);
         if self.state.node_state(node) == NodeState::Up {
             self.write_node_paused(node, true);

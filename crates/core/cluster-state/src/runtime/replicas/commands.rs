@@ -1,13 +1,16 @@
-//! Applies what replicas report, and an administrator's forced promotion.
+//! Applies what replicas report, and an administrator's forced promotion or rebuild.
 
 use crate::apply::Apply;
 use crate::command::ReplicaCommand;
+use crate::next_command::resource_command;
 use crate::outcome::{Level, Reply};
 use crate::runtime::events::name_of_resource;
 use crate::state::State;
-use model::{Message, NodeId, Refused, ResourceId, Win32Code, message};
+use model::{Feature, Message, NodeId, Refused, ResourceId, Win32Code, message};
 use replication::promotable::{ATTRIBUTE_BYTES_MAX, ATTRIBUTES_MAX};
+use replication::streaming::{Details, Report};
 use replication::{Candidacy, Change, Node, Record};
+use std::collections::BTreeSet;
 
 fn refused(code: Win32Code, message: Message) -> Refused {
     Refused::new(code, message).next("quorate replica list")
@@ -16,14 +19,20 @@ fn refused(code: Win32Code, message: Message) -> Refused {
 impl Apply<'_> {
     /// Refuses a change from an attempt that has ended, so that a node without its lease changes nothing.
     pub(crate) fn apply_replica_command(&mut self, command: &ReplicaCommand) -> Result<Reply, Refused> {
-        if let Change::Force { node } = command.change {
-            return self.force_promotion(command.resource, node);
+        match command.change {
+            Change::Force { node } => return self.force_promotion(command.resource, node),
+            Change::Rebuild { node } => return self.rebuild_replica(command.resource, node),
+            _ => {}
         }
+        let has_details = self.state.supports(Feature::ReplicaDetails);
         let (original, node) = self.state.running_replica(command.resource, command.attempt.0)?;
         let candidates = self.state.promotion_candidates(original);
         let failure = self.change_record(original, |record| {
             match (record, &command.change) {
-                (Record::Streaming(record), Change::Report(report)) => record.report(node.0, report),
+                (Record::Streaming(record), Change::Report(report)) if has_details => record.report(node.0, report),
+                (Record::Streaming(record), Change::Report(report)) => {
+                    record.report(node.0, &Report { details: Details::default(), ..Report::clone(report) });
+                }
                 (Record::Promotable(record), Change::StepDone { step, error }) => {
                     let may_continue = record.finish_step(node.0, *step, error.is_none());
                     return Ok(error.as_ref().filter(|_| !may_continue));
@@ -53,8 +62,9 @@ impl Apply<'_> {
     fn force_promotion(&mut self, original: ResourceId, node: Option<Node>) -> Result<Reply, Refused> {
         let nothing_to_force = || refused(Win32Code::ERROR_INVALID_STATE, message!(NothingToForce));
         self.state.replication(original).ok_or_else(nothing_to_force)?;
+        let foreign = node.filter(|_| self.state.supports(Feature::ReplicaDetails));
         let chosen = self.change_record(original, |record| match record {
-            Record::Streaming(record) => record.force(node),
+            Record::Streaming(record) => foreign.and_then(|node| record.accept(node)).or_else(|| record.force(node)),
             Record::Promotable(_) => None,
         });
         let node = self.state.node_list([chosen.ok_or_else(nothing_to_force)?]);
@@ -62,9 +72,47 @@ impl Apply<'_> {
         self.record_resource(Level::Warning, original, "policies 35.8", text, Vec::new());
         Ok(Reply::Done)
     }
+
+    fn rebuild_replica(&mut self, original: ResourceId, node: Node) -> Result<Reply, Refused> {
+        self.state.check_level(Feature::ReplicaDetails.since())?;
+        let name = self.state.node_list([node]);
+        let refusal = refused(Win32Code::ERROR_INVALID_STATE, message!(NothingToRebuild { node: name }));
+        if self.state.replication(original).is_none() {
+            return Err(refusal);
+        }
+        self.state.check_commits_continue(original, NodeId(node))?;
+        let is_accepted = self.change_record(original, |record| match record {
+            Record::Streaming(record) => record.discard(node),
+            Record::Promotable(_) => false,
+        });
+        if !is_accepted {
+            return Err(refusal);
+        }
+        let text = message!(RebuildWasRequested { resource: name_of_resource(self.state, original), node: name });
+        self.record_resource(Level::Warning, original, "policies 35.12", text, Vec::new());
+        Ok(Reply::Done)
+    }
 }
 
 impl State {
+    /// Refuses to take away a node whose replica the commits of a database need (policies 35.13).
+    pub(crate) fn check_replicas_can_spare(&self, node: NodeId) -> Result<(), Refused> {
+        self.replicated_resources().try_for_each(|original| self.check_commits_continue(original, node))
+    }
+
+    fn check_commits_continue(&self, original: ResourceId, node: NodeId) -> Result<(), Refused> {
+        let record = self.replication(original);
+        let Some(Record::Streaming(record)) = record.as_deref() else { return Ok(()) };
+        let leaves = |it: &Node| self.draining(NodeId(*it)).is_some() || record.replicas[it].discard.is_some();
+        let mut gone = BTreeSet::from_iter(record.replicas.keys().copied().filter(leaves));
+        if record.blocks_commits_without(&gone) || !gone.insert(node.0) || !record.blocks_commits_without(&gone) {
+            return Ok(());
+        }
+        let (resource, node) = (name_of_resource(self, original), self.node_list([node.0]));
+        let next = format!("{} MinimumStandbys=0", resource_command("set", &resource));
+        Err(Refused::new(Win32Code::ERROR_INVALID_STATE, message!(CommitsNeedReplica { resource, node })).next(next))
+    }
+
     /// Returns the replicated resource and the node of a copy, if this attempt of it may be running.
     pub fn running_replica(&self, copy: ResourceId, attempt: u64) -> Result<(ResourceId, NodeId), Refused> {
         let running = self.assignment_for(copy).filter(|(_, assignment)| assignment.attempt.0 == attempt);

@@ -17,7 +17,7 @@ use crate::apply::Apply;
 use crate::config::GroupKind;
 use crate::outcome::Demand;
 use crate::state::State;
-use model::{GroupId, ResourceId, ResourceState};
+use model::{Feature, GroupId, NodeId, ResourceId, ResourceState};
 use replication::promotable::Operation;
 use replication::streaming::CommitPolicy;
 use replication::{CopyState, Facts, Record};
@@ -49,6 +49,19 @@ impl Apply<'_> {
         if operation.is_some() && !may_begin {
             steps.start.retain(|other| *other != id);
             steps.stop.retain(|other| *other != id);
+        }
+    }
+
+    /// After forced quorum or a rebuild, the other nodes may have commits that the records do not know (policies 35.10).
+    pub(crate) fn distrust_replication_records(&mut self, survivor: NodeId) {
+        for original in Vec::from_iter(self.state.replicated_resources()) {
+            let nodes = self.state.config.copies_of_resource(original).map(|(node, _)| node.0);
+            let others = nodes.filter(|node| *node != survivor.0).collect();
+            self.change_record(original, |record| {
+                if let Record::Streaming(record) = record {
+                    record.distrust(others);
+                }
+            });
         }
     }
 
@@ -89,6 +102,7 @@ impl State {
             wanted_on: group.filter(|_| is_wanted).map(|group| group.owner.0),
             successor: group.and_then(|group| group.moving).map(|moving| moving.to.0),
             policy: CommitPolicy { synchronous, minimum },
+            has_details: self.supports(Feature::ReplicaDetails),
         }
     }
 }

@@ -121,6 +121,8 @@ impl State {
             Obstacle::NotStreaming => message!(HasNoStreamingReplica),
             Obstacle::NoUsableData => message!(HasNoUsableData),
             Obstacle::FarBehind => message!(IsFarBehind),
+            Obstacle::Lagging => message!(ReplayLags),
+            Obstacle::BehindClosedReplica(node) => message!(IsBehindClosedReplica { node: self.node_list([node]) }),
             Obstacle::CopiesStarting => message!(WaitsForCopiesToStart),
             Obstacle::NoScore => message!(HasNoScore),
             Obstacle::PromotionFailed => message!(FailedToPromote),

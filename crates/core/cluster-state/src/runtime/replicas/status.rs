@@ -4,6 +4,7 @@ use crate::state::State;
 use model::{NodeId, ResourceId};
 use replication::Record;
 use replication::streaming::{self, Status};
+use std::collections::BTreeSet;
 
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum ReplicaRole {
@@ -80,9 +81,18 @@ impl State {
             (Status::Rewinding { percent }, _) => (None, format!("rewinding, {percent} %")),
             (Status::Copying { percent }, _) => (None, format!("taking a base backup, {percent} %")),
             (Status::Empty, _) => (None, "no data".into()),
+            (Status::Starting, _) if replica.report.details.is_restoring => (None, "restoring from the archive".into()),
             (Status::Starting | Status::Demoted { .. }, _) => (None, "starting".into()),
         };
+        let problems = problem.into_iter().chain(problems_of_record(record, state.node.0));
+        let problem = problems.reduce(|all, next| format!("{all}; {next}"));
         ReplicaState { timeline, lag_bytes, activity, problem, ..state }
+    }
+
+    /// Returns whether the cluster, a copy, or the primary role of its resource is in maintenance mode.
+    pub fn is_replica_in_maintenance(&self, copy: ResourceId) -> bool {
+        let roles = self.config.resource(copy).copy_of.into_iter().flat_map(|original| self.primary_roles(original));
+        roles.chain([copy]).any(|id| self.ignores_failures(id))
     }
 
     /// Returns whether a running replica has yet to catch up with its primary. The next node should not be stopped
@@ -91,4 +101,23 @@ impl State {
         self.replication(original).is_some_and(|record| record.promoted().is_some())
             && self.replica_states(original).iter().any(|replica| replica.role == ReplicaRole::Joining)
     }
+}
+
+/// Returns the problems that show only in a comparison with the primary.
+fn problems_of_record(record: &streaming::Record, node: replication::Node) -> Vec<String> {
+    let (replica, mut problems) = (&record.replicas[&node], Vec::new());
+    if replica.is_set_aside && replica.discard.is_none() {
+        problems.push("it was promoted outside the cluster; `quorate replica rebuild` replaces its data".into());
+    }
+    let Some(primary) = record.serving().map(|node| &record.replicas[&node].report.details) else { return problems };
+    if primary.lagging.contains(&node) {
+        problems.push("its replay is behind by more than MaximumReplayLag".into());
+    }
+    let (own, theirs) = (&replica.report.details.configuration, &primary.configuration);
+    let names = own.keys().chain(theirs.keys()).filter(|name| own.get(*name) != theirs.get(*name));
+    let names = Vec::from_iter(BTreeSet::from_iter(names.map(String::as_str)));
+    if !own.is_empty() && !theirs.is_empty() && !names.is_empty() {
+        problems.push(format!("its configuration differs from the primary's in {}", names.join(", ")));
+    }
+    problems
 }

@@ -41,6 +41,9 @@ impl State {
         {
             return None;
         }
+        if let Err(refused) = self.check_replicas_can_spare(node) {
+            return fail_unless_recovering(refused.message.to_string());
+        }
         let after = match self.dry_run(&[PlanStep::Client(Command::Node(drain_command(node)))], self.wall) {
             Ok(plan) => plan.state,
             Err(refusal) => return Some(StepOutcome::Failed(refusal.message)),

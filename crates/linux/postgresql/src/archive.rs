@@ -1,0 +1,197 @@
+//! Archives the log that a former primary has left. PostgreSQL does not do that on a standby, and the other replicas
+//! take it for archived.
+//!
+//! The files wait in a backlog beside the data directory, so that the replica rejoins while the archive is away.
+
+use crate::Config;
+use crate::connection::within;
+use crate::data_directory::{file_names_if_present, read_if_present, remove, write_durably};
+use crate::error::{Error, Result, WithPath};
+use crate::programs::Programs;
+use crate::wal_files::parse_segment_name;
+use replication::streaming::Wal;
+use std::collections::BTreeSet;
+use std::fs::{self, File};
+use std::os::unix::fs::MetadataExt;
+use std::path::{Path, PathBuf};
+use std::sync::atomic::{AtomicBool, Ordering};
+use std::time::Duration;
+
+/// pgBackRest looks for this directory beside the file that it is given.
+const STATUS: &str = "archive_status";
+const COMMAND_TIMEOUT: Duration = Duration::from_secs(300);
+
+#[derive(Clone)]
+pub(crate) struct Backlog {
+    pub path: PathBuf,
+    data: PathBuf,
+    /// Has the timeline that this server has written, because a power loss can take the latest `.ready` files away.
+    marker: PathBuf,
+}
+
+/// Returns the files of `pg_wal` that belong in the archive of the primary's database, and may not be there.
+fn unarchived(
+    files: &[String],
+    statuses: &BTreeSet<String>,
+    written: Option<u32>,
+    own: &Wal,
+    primary: &Wal,
+    segment_bytes: u32,
+) -> Vec<String> {
+    let is_ancestor = |name: &str| {
+        let timeline = name.get(..8).and_then(|digits| u32::from_str_radix(digits, 16).ok());
+        own.system == primary.system && primary.history.iter().any(|end| Some(end.timeline) == timeline)
+    };
+    let is_complete = |name: &str| {
+        parse_segment_name(name, segment_bytes).is_some_and(|start| {
+            Some(start.timeline) == written
+                && start.timeline == own.end.timeline
+                && start.lsn + u64::from(segment_bytes) <= own.end.lsn
+        })
+    };
+    let has = |name: &str, status: &str| statuses.contains(&format!("{name}.{status}"));
+    let is_due = |name: &&String| is_ancestor(name) && !has(name, "done") && (has(name, "ready") || is_complete(name));
+    files.iter().filter(is_due).cloned().collect()
+}
+
+/// Fills in `archive_command`.
+fn command_line(template: &str, path: &Path) -> String {
+    let (name, path) = (path.file_name().unwrap_or_default().to_string_lossy(), path.to_string_lossy());
+    Vec::from_iter(template.split("%%").map(|part| part.replace("%f", &name).replace("%p", &path))).join("%")
+}
+
+/// Runs `archive_command` for a file, as the server would.
+pub(crate) async fn push(template: &str, data: &Path, path: &Path) -> Result<()> {
+    let mut command = Programs::shell(&command_line(template, path));
+    let run = async { command.current_dir(data).stdout(std::io::stderr()).status().await.with_path(path) };
+    let reason = match within(COMMAND_TIMEOUT, run).await {
+        Ok(status) if status.success() => return Ok(()),
+        Ok(status) => status.to_string(),
+        Err(Error::Unresponsive(_)) => "it has timed out".into(),
+        Err(error) => error.to_string(),
+    };
+    Err(Error::Program { program: "archive_command", reason })
+}
+
+impl Backlog {
+    pub fn new(config: &Config) -> Backlog {
+        let local = config.local_directory();
+        Backlog {
+            path: local.join("unarchived"),
+            data: config.data_directory.clone(),
+            marker: local.join("archiving-timeline"),
+        }
+    }
+
+    pub fn note_archiving(&self, timeline: Option<u32>) -> Result<()> {
+        timeline.map_or_else(|| remove(&self.marker), |timeline| write_durably(&self.marker, &timeline.to_string()))
+    }
+
+    pub fn files(&self) -> Result<Vec<String>> {
+        let mut names = file_names_if_present(&self.path)?;
+        names.retain(|name| name.starts_with(|first: char| first.is_ascii_hexdigit()) && name != STATUS);
+        names.sort();
+        Ok(names)
+    }
+
+    /// Takes over what the server has not archived. The files are hard links, so the server must not recycle segments
+    /// while there are any.
+    pub fn take_over(&self, own: &Wal, primary: &Wal, segment_bytes: u32) -> Result<()> {
+        let (wal, written) = (self.data.join("pg_wal"), read_if_present(&self.marker)?.parse().ok());
+        let statuses = BTreeSet::from_iter(file_names_if_present(&wal.join(STATUS))?);
+        let names = unarchived(&file_names_if_present(&wal)?, &statuses, written, own, primary, segment_bytes);
+        for name in &names {
+            let (source, target) = (wal.join(name), self.path.join(name));
+            fs::create_dir_all(self.path.join(STATUS)).with_path(&self.path)?;
+            if !target.exists() && fs::hard_link(&source, &target).is_err() {
+                self.copy(&source, &target)?;
+            }
+            File::create(self.path.join(STATUS).join(format!("{name}.ready"))).with_path(&self.path)?;
+            os::file::sync_parent(&target).with_path(&target)?;
+            let status = |status: &str| wal.join(STATUS).join(format!("{name}.{status}"));
+            File::create(status("done")).with_path(&wal)?;
+            remove(&status("ready"))?;
+        }
+        remove(&self.marker)
+    }
+
+    /// Replaces the hard links by copies, because `pg_rewind` writes into the files of `pg_wal`.
+    pub fn unlink_from_data(&self) -> Result<()> {
+        for path in self.files()?.iter().map(|name| self.path.join(name)) {
+            if fs::metadata(&path).with_path(&path)?.nlink() > 1 {
+                self.copy(&path, &path)?;
+            }
+        }
+        Ok(())
+    }
+
+    fn copy(&self, source: &Path, target: &Path) -> Result<()> {
+        let partial = self.path.join("incomplete");
+        let copied = fs::copy(source, &partial).and_then(|_| File::open(&partial)?.sync_all());
+        copied
+            .and_then(|()| fs::rename(&partial, target))
+            .and_then(|()| os::file::sync_parent(target))
+            .with_path(target)
+    }
+
+    /// Removes the `.ready` files that `pg_rewind` has copied from the primary, which archives those files itself.
+    pub fn forget_copied_statuses(&self) -> Result<()> {
+        let directory = self.data.join("pg_wal").join(STATUS);
+        let names = file_names_if_present(&directory)?;
+        names.iter().filter(|name| name.ends_with(".ready")).try_for_each(|name| remove(&directory.join(name)))
+    }
+
+    /// Archives the files in order. One that the archive refuses does not hold up the others.
+    pub async fn push_all(&self, template: &str, should_stop: &AtomicBool) -> Result<()> {
+        let mut first_error = None;
+        for name in self.files()?.into_iter().take_while(|_| !should_stop.load(Ordering::Relaxed)) {
+            match push(template, &self.data, &self.path.join(&name)).await {
+                Ok(()) => {
+                    remove(&self.path.join(STATUS).join(format!("{name}.ready")))?;
+                    remove(&self.path.join(&name))?;
+                }
+                Err(error) => first_error = first_error.or(Some(error)),
+            }
+        }
+        first_error.map_or(Ok(()), Err)
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use replication::streaming::Position;
+
+    #[test]
+    fn only_complete_files_of_the_primarys_history_are_archived() {
+        let at = |timeline, segment: u64| Position { timeline, lsn: (segment << 24) + 5 };
+        let own = Wal { system: 1, end: at(2, 4), history: vec![at(1, 1)] };
+        let primary = Wal { system: 1, end: at(4, 9), history: vec![at(1, 1), at(2, 4)] };
+        for (name, status, written, is_due) in [
+            ("000000020000000000000003", "ready", None, true),
+            ("000000020000000000000003", "done", Some(2), false),
+            ("000000020000000000000003", "", Some(2), true),
+            ("000000020000000000000003", "", None, false),
+            ("000000020000000000000004", "", Some(2), false),
+            ("000000010000000000000001.partial", "ready", None, true),
+            ("00000002.history", "ready", None, true),
+            ("00000003.history", "ready", None, false),
+            ("archive_status", "", Some(2), false),
+        ] {
+            let (files, statuses) = ([name.to_owned()], [format!("{name}.{status}")].into());
+            assert_eq!(
+                unarchived(&files, &statuses, written, &own, &primary, 1 << 24).len(),
+                usize::from(is_due),
+                "{name}.{status}"
+            );
+            assert!(
+                unarchived(&files, &statuses, written, &Wal { system: 2, ..own.clone() }, &primary, 1 << 24).is_empty()
+            );
+        }
+    }
+
+    #[test]
+    fn command_line_has_the_path_and_the_name() {
+        assert_eq!(command_line("cp %p /a/%f-$(date +%%f)", "/b/01".as_ref()), "cp /b/01 /a/01-$(date +%f)");
+    }
+}

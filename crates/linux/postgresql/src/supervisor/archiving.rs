@@ -1,0 +1,137 @@
+//! Keeps the archive complete across promotions, and reports when it is not.
+
+use super::{Supervisor, Topic, blocking};
+use crate::Config;
+use crate::archive::{self, Backlog};
+use crate::connection::Connection;
+use crate::error::{Error, Result};
+use replication::request::Assignment;
+use replication::streaming::Wal;
+use std::sync::Arc;
+use std::sync::atomic::{AtomicBool, Ordering};
+use std::time::{Duration, Instant};
+use tokio::task::JoinHandle;
+use tokio::time::timeout;
+
+const RETRY_INTERVAL: Duration = Duration::from_secs(5);
+/// A rewind waits this long for the archive, and then copies what is left of the backlog.
+const REWIND_TIMEOUT: Duration = Duration::from_secs(5);
+
+pub(super) struct State {
+    pub backlog: Backlog,
+    has_backlog: bool,
+    task: Option<JoinHandle<Result<()>>>,
+    /// Ends the task after its present file.
+    should_stop: Arc<AtomicBool>,
+    due: Instant,
+    /// The timeline whose archiving was noted, and the one whose predecessors' histories were archived.
+    noted: Option<u32>,
+    completed: Option<u32>,
+}
+
+impl State {
+    pub fn new(config: &Config) -> Result<State> {
+        let backlog = Backlog::new(config);
+        let has_backlog = !backlog.files()?.is_empty();
+        Ok(State {
+            backlog,
+            has_backlog,
+            task: None,
+            should_stop: Arc::default(),
+            due: Instant::now(),
+            noted: None,
+            completed: None,
+        })
+    }
+}
+
+impl Supervisor {
+    /// Has to be called before the server gets any of the primary's log, or loses its own.
+    pub(super) async fn take_over_archiving(&mut self, own: &Wal, primary: &Wal) -> Result<()> {
+        let (backlog, own, primary, segment_bytes) =
+            (self.archiving.backlog.clone(), own.clone(), primary.clone(), self.segment_bytes);
+        let files =
+            blocking(move || backlog.take_over(&own, &primary, segment_bytes).and_then(|()| backlog.files())).await?;
+        (self.archiving.has_backlog, self.archiving.due) = (!files.is_empty(), Instant::now());
+        self.push_backlog().await
+    }
+
+    /// Runs the task that archives the backlog, again and again until that is empty.
+    pub(super) async fn push_backlog(&mut self) -> Result<()> {
+        if let Some(task) = self.archiving.task.take_if(|task| task.is_finished()) {
+            let result = task.await.expect("the task does not panic");
+            let (count, path) = (self.archiving.backlog.files()?.len(), self.archiving.backlog.path.display());
+            let problem =
+                result.err().map(|error| format!("{count} files of its log wait in {path} for the archive: {error}"));
+            self.archiving.due = Instant::now() + if problem.is_some() { RETRY_INTERVAL } else { Duration::ZERO };
+            self.archiving.has_backlog = count > 0;
+            self.set_problem(Topic::Backlog, problem.filter(|_| count > 0));
+        }
+        let state = &mut self.archiving;
+        self.settings.variant.has_backlog = state.has_backlog;
+        // The first report of an attempt has to have the ID of the data.
+        if state.has_backlog && state.task.is_none() && Instant::now() >= state.due && self.version > 0 {
+            state.should_stop.store(false, Ordering::Relaxed);
+            let (backlog, should_stop) = (state.backlog.clone(), Arc::clone(&state.should_stop));
+            let (programs, data, file) =
+                (self.programs.clone(), self.data.clone(), self.config.local_file("postgresql.conf"));
+            state.task = Some(tokio::spawn(async move {
+                match programs.configured_value(&data, &file, "archive_command").await? {
+                    template if template.is_empty() => Err(Error::NoArchiveCommand),
+                    template => backlog.push_all(&template, &should_stop).await,
+                }
+            }));
+        }
+        Ok(())
+    }
+
+    pub(super) async fn archive_before_rewind(&mut self) -> Result<()> {
+        if let Some(mut task) = self.archiving.task.take()
+            && timeout(REWIND_TIMEOUT, &mut task).await.is_err()
+        {
+            self.archiving.should_stop.store(true, Ordering::Relaxed);
+            // The next task reports what has failed.
+            drop(task.await);
+        }
+        let backlog = self.archiving.backlog.clone();
+        blocking(move || backlog.unlink_from_data()).await
+    }
+
+    pub(super) async fn watch_archiver(&mut self, connection: &Connection, assignment: &Assignment) -> Result<()> {
+        let Some(timeline) = self.primary.as_ref().and_then(|primary| primary.timeline()) else {
+            self.set_problem(Topic::Archiver, None);
+            return Ok(());
+        };
+        let query = "SELECT current_setting('archive_mode') <> 'off', current_setting('archive_command'),
+            last_failed_time > greatest(last_archived_time, pg_postmaster_start_time()), last_failed_wal FROM pg_stat_archiver";
+        let row = connection.row(query).await?;
+        let is_on = row.is_true(0);
+        self.set_problem(Topic::Archiver, row.is_true(2).then(|| format!("it cannot archive {}", row.text(3))));
+        if self.archiving.noted != Some(timeline) {
+            self.archiving.backlog.note_archiving(is_on.then_some(timeline))?;
+            self.archiving.noted = Some(timeline);
+        }
+        let is_archived = self.wal_files.0.join(format!("archive_status/{timeline:08X}.history.done")).exists();
+        if is_on
+            && is_archived
+            && !row.text(1).is_empty()
+            && self.archiving.completed.replace(timeline) != Some(timeline)
+        {
+            self.archive_abandoned_histories(assignment, row.text(1).into());
+        }
+        Ok(())
+    }
+
+    /// A recovery looks for the latest timeline only up to the first number that has no history in the archive.
+    fn archive_abandoned_histories(&self, assignment: &Assignment, template: String) {
+        let timelines = assignment.context.iter().flat_map(|context| &context.abandoned_timelines);
+        let paths = Vec::from_iter(timelines.map(|it| self.wal_files.history_path(*it)).filter(|path| path.exists()));
+        let data = self.data.path.clone();
+        tokio::spawn(async move {
+            for path in paths {
+                // The archive works, so an error means that it already has the file.
+                drop(archive::push(&template, &data, &path).await);
+            }
+        });
+    }
+}

@@ -1,0 +1,130 @@
+//! Starts the server, and decides what follows when it exits.
+
+use super::decisions::{Data, Start, choose_start, has, is_in_maintenance};
+use super::{BUSY, IDLE, Supervisor, Topic};
+use crate::config_files::RoleSettings;
+use crate::data_directory::{read_if_present, remove, write_durably};
+use crate::error::{Error, Result};
+use crate::mounts::check_mounted;
+use crate::programs::Programs;
+use crate::server::{Mode, Server};
+use crate::server_log;
+use replication::request::Assignment;
+use replication::streaming::{Action, Status};
+use std::path::PathBuf;
+use std::time::{Duration, Instant};
+
+impl Supervisor {
+    pub(super) async fn start(&mut self, assignment: &Assignment) -> Result<Duration> {
+        let mode = match choose_start(self.examine_data(assignment).await?, assignment) {
+            Start::CreateData => return self.create_data(assignment).await,
+            Start::ReportPosition => {
+                self.update_report(|report| {
+                    (report.details.is_closed, report.details.is_cleanly_stopped) = (true, true)
+                });
+                self.report_detached(assignment);
+                return Ok(IDLE);
+            }
+            Start::Server(mode) => mode,
+        };
+        let adopted = std::mem::take(&mut self.standby).detached.filter(|_| mode == Mode::Primary);
+        self.update_report(|report| {
+            // A demoted primary is back in a moment, and its successor may count on it.
+            if !matches!(report.status, Status::Demoted { .. }) {
+                report.status = Status::Starting;
+            }
+            let details = &mut report.details;
+            (details.is_closed, details.is_cleanly_stopped, details.is_restoring) =
+                (false, false, mode == Mode::Restore);
+        });
+        if mode == Mode::Restore {
+            write_durably(&self.restore_marker(), &self.data.id()?.to_string())?;
+        }
+        self.install_settings(assignment).await?;
+        self.launch(mode).await?;
+        if let (Some(wal), Action::Lead(leadership)) = (adopted, &assignment.instruction.action) {
+            self.begin_term(assignment, leadership, &wal)?;
+        }
+        Ok(BUSY)
+    }
+
+    async fn examine_data(&mut self, assignment: &Assignment) -> Result<Data> {
+        let is_rewound = self.rebuild.pending_rewind.is_some();
+        if !is_rewound && !self.data.has_data()? {
+            return Ok(Data::Missing);
+        }
+        for directory in self.data.linked_directories()? {
+            check_mounted(&directory, assignment.context.as_ref())?;
+        }
+        let (id, version) = (self.data.id()?, self.data.version()?);
+        self.update_report(|report| report.data_id = Some(id));
+        (self.programs, self.version) = (Programs::find(&self.config, &version)?, version.parse().unwrap_or_default());
+        let exists = |name: &str| self.data.path.join(name).exists();
+        if is_rewound || exists("standby.signal") {
+            return Ok(Data::Replica);
+        }
+        // A promotion can leave `recovery.signal` behind.
+        if exists("recovery.signal") {
+            let is_backup = exists("backup_label") || read_if_present(&self.restore_marker())? == id.to_string();
+            return Ok(if is_backup { Data::Backup } else { Data::Replica });
+        }
+        if self.standby.detached.is_none() && has(assignment, |context| context.is_adopting) {
+            let control = self.programs.control(&self.data).await?;
+            self.standby.detached = if control.is_shut_down { self.read_consistent_end(control).await? } else { None };
+        }
+        Ok(self.standby.detached.as_ref().map_or(Data::Replica, |wal| Data::CleanlyStopped(wal.end.timeline)))
+    }
+
+    pub(super) async fn launch(&mut self, mode: Mode) -> Result<()> {
+        self.config.write_main_file(&RoleSettings::detached(), self.settings.variant)?;
+        let mut settings = self.config.fixed_settings(mode, self.version);
+        settings.push(format!("synchronous_commit={}", self.choose_commit_level().await));
+        settings.extend(self.raised_limits.arguments());
+        let mut server = Server::start(&self.config, &self.data, &self.programs, mode, &settings)?;
+        server.variant = self.settings.variant;
+        (self.server, self.housekeeping_due) = (Some(server), Instant::now());
+        Ok(())
+    }
+
+    /// Has the ID of a backup whose recovery has begun, because the server renames `backup_label` at once.
+    fn restore_marker(&self) -> PathBuf {
+        self.config.local_directory().join("restoring")
+    }
+
+    /// A restored backup that has reached its target goes on like any other data.
+    pub(super) async fn await_restore(&mut self) -> Result<Duration> {
+        let server = self.server.as_ref().expect("it is running");
+        if server.status(&self.data)?.as_deref() != Some("ready") {
+            return Ok(IDLE);
+        }
+        self.stop_server().await?;
+        remove(&self.restore_marker()).map(|()| BUSY)
+    }
+
+    /// Returns an error unless another start may succeed, or the administrator is in charge.
+    pub(super) async fn recover_from_exit(&mut self, status: &str) -> Result<()> {
+        let server = self.server.take().expect("it has just exited");
+        let (was_starting, mode) = (!server.has_opened() && self.primary.is_none(), server.mode);
+        let log = server.final_log(&self.data).await;
+        let cause = server_log::cause_of_exit(&log);
+        if was_starting && mode != Mode::ClosedStandby {
+            self.standby = Default::default();
+            let may_retry = self.raise_limits().await.unwrap_or(false)
+                || !server_log::has_crashed(&log) && self.fall_back_after_start(cause.unwrap_or(status))?
+                || self.rebuild.pending_rewind.take().is_some();
+            if may_retry {
+                return Ok(());
+            }
+            self.undo_rejection()?;
+        }
+        let error = Error::Exited(cause.map_or_else(|| status.to_owned(), |cause| format!("{cause} ({status})")));
+        let assignment = self.assignments.borrow().clone();
+        if !is_in_maintenance(&assignment) {
+            return Err(error);
+        }
+        self.unmanaged_since = Some(assignment.instruction.term);
+        let problem = format!("{error}; it is not supervised until maintenance mode ends, and is restarted then");
+        self.set_problem(Topic::Maintenance, Some(problem));
+        Ok(())
+    }
+}
