@@ -7,12 +7,14 @@ use std::str::FromStr;
 use std::time::Duration;
 use tokio::net::UnixStream;
 use tokio::time::sleep;
+use tokio_postgres::error::SqlState;
 use tokio_postgres::{Client, NoTls, SimpleQueryMessage, SimpleQueryRow};
 
 /// The session never waits for a standby, whatever the defaults of the database are.
 const OPTIONS: &str = "-c synchronous_commit=local -c search_path=pg_catalog -c statement_timeout=0 -c idle_session_timeout=0 \
     -c default_transaction_read_only=off -c default_transaction_isolation=read\\ committed -c log_statement=none \
-    -c log_min_duration_statement=-1 -c lock_timeout=1s -c session_preload_libraries= -c local_preload_libraries=";
+    -c log_min_duration_statement=-1 -c lock_timeout=1s -c local_preload_libraries=";
+const NO_LIBRARIES: &str = "-c session_preload_libraries=";
 
 #[derive(Clone)]
 pub(crate) struct Endpoint {
@@ -24,6 +26,8 @@ pub(crate) struct Endpoint {
 pub(crate) struct Connection {
     client: Client,
     timeout: Duration,
+    /// The database `postgres` was dropped, or takes no connections, so this is a session in `template1`.
+    pub is_in_template: bool,
 }
 
 pub(crate) struct Row(SimpleQueryRow);
@@ -44,14 +48,32 @@ impl Endpoint {
     }
 
     pub async fn connect(&self) -> Result<Connection> {
+        match self.connect_to("postgres", NO_LIBRARIES).await {
+            Err(error)
+                if error.has_code(&[SqlState::UNDEFINED_DATABASE, SqlState::OBJECT_NOT_IN_PREREQUISITE_STATE]) =>
+            {
+                Ok(Connection { is_in_template: true, ..self.connect_to("template1", NO_LIBRARIES).await? })
+            }
+            result => result,
+        }
+    }
+
+    /// Opens a session as a client would, or with other `session_preload_libraries`.
+    pub async fn try_session(&self, libraries: Option<&str>) -> Result<()> {
+        let escaped = |list: &str| list.replace('\\', "\\\\").replace(' ', "\\ ");
+        let option = libraries.map(|list| format!("{NO_LIBRARIES}{}", escaped(list))).unwrap_or_default();
+        self.connect_to("postgres", &option).await.map(drop)
+    }
+
+    async fn connect_to(&self, database: &str, option: &str) -> Result<Connection> {
         let mut config = tokio_postgres::Config::new();
-        config.user(&self.user).dbname("postgres").application_name("quorate").options(OPTIONS);
+        config.user(&self.user).dbname(database).application_name("quorate").options(format!("{OPTIONS} {option}"));
         let connect = async {
             Ok(config.connect_raw(UnixStream::connect(&self.socket).await.with_path(&self.socket)?, NoTls).await?)
         };
         let (client, connection) = within(self.timeout, connect).await?;
         tokio::spawn(connection);
-        Ok(Connection { client, timeout: self.timeout })
+        Ok(Connection { client, timeout: self.timeout, is_in_template: false })
     }
 
     /// Waits for a response of the postmaster. A refusal, such as for too many connections, is one too.

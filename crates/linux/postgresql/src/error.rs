@@ -3,6 +3,7 @@
 use std::io;
 use std::path::{Path, PathBuf};
 use std::time::Duration;
+use tokio_postgres::error::SqlState;
 
 pub(crate) type Result<T> = std::result::Result<T, Error>;
 
@@ -52,6 +53,12 @@ pub enum Error {
     Certificate(#[from] rcgen::Error),
     #[error("PostgreSQL has returned an unexpected {0}")]
     Unexpected(&'static str),
+}
+
+impl Error {
+    pub(crate) fn has_code(&self, codes: &[SqlState]) -> bool {
+        matches!(self, Error::Query(error) if error.code().is_some_and(|code| codes.contains(code)))
+    }
 }
 
 /// Adds the path to an error of the file system.

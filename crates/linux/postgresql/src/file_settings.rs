@@ -47,6 +47,12 @@ pub(crate) fn last_working(entries: &[Entry], at_start: &[Entry], unproven: &[St
     [text(&[Origin::Administrator, Origin::Property]), text(&[Origin::AlterSystem])]
 }
 
+pub(crate) fn certificate_files(entries: &[Entry]) -> impl Iterator<Item = &str> {
+    let is_file =
+        |entry: &&Entry| entry.name.starts_with("ssl_") && entry.name.ends_with("_file") && !entry.value.is_empty();
+    effective(entries).into_values().filter(is_file).map(|entry| entry.value.as_str())
+}
+
 /// Leaves out what all replicas get from the cluster.
 pub(crate) fn checksums(entries: &[Entry], client_rules: &str) -> BTreeMap<String, u32> {
     let is_compared = |entry: &&Entry| {

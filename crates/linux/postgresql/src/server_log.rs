@@ -4,7 +4,7 @@ use crate::data_directory::read_if_present;
 use std::collections::VecDeque;
 use std::fs::File;
 use std::io::{BufRead, BufReader, PipeReader, Read, Seek, SeekFrom};
-use std::path::Path;
+use std::path::{Path, PathBuf};
 use tokio::sync::watch;
 
 const KEPT_LINES: usize = 200;
@@ -34,10 +34,22 @@ pub(crate) fn forward(log: PipeReader, latest: &watch::Sender<Lines>) {
     }
 }
 
-/// Returns the end of the file to which `logging_collector` writes, if it is on.
-pub(crate) fn read_collected(data: &Path) -> Option<Lines> {
+/// Returns the file of this format to which `logging_collector` writes, if it is on.
+fn collector_file(data: &Path, format: &str) -> Option<PathBuf> {
     let list = read_if_present(&data.join("current_logfiles")).ok()?;
-    let mut file = File::open(data.join(list.lines().find_map(|line| line.strip_prefix("stderr "))?)).ok()?;
+    Some(data.join(list.lines().find(|line| line.starts_with(format))?.split_once(' ')?.1))
+}
+
+/// Returns the directory of those files if it is one of their own in the data directory.
+pub(crate) fn collector_directory(data: &Path) -> Option<PathBuf> {
+    let directory = collector_file(data, "")?.parent()?.to_owned();
+    (directory.parent() == Some(data) && directory.file_name().is_some() && !directory.is_symlink())
+        .then_some(directory)
+}
+
+/// Returns the end of the collector's log.
+pub(crate) fn read_collected(data: &Path) -> Option<Lines> {
+    let mut file = File::open(collector_file(data, "stderr")?).ok()?;
     file.seek(SeekFrom::Start(file.metadata().ok()?.len().saturating_sub(KEPT_BYTES))).ok()?;
     let mut bytes = Vec::new();
     file.read_to_end(&mut bytes).ok()?;
@@ -63,11 +75,6 @@ fn crashed_process(line: &str) -> Option<(&str, &str)> {
 
 pub(crate) fn last_error(lines: &Lines) -> Option<&str> {
     lines.iter().rev().find_map(|line| error_of(line))
-}
-
-/// Returns whether the server got as far as recovery before it failed, and so has accepted its configuration.
-pub(crate) fn has_crashed(lines: &Lines) -> bool {
-    lines.iter().any(|line| crashed_process(line).is_some())
 }
 
 /// Returns the last words of the process that crashed first, or else what the postmaster says about it.

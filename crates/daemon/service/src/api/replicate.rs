@@ -28,10 +28,9 @@ pub(super) async fn answer(api: &ClientApi, log_request: model::Request, json: &
             // Only an administrator's changes have a requester whom the events should name.
             let (resource, log_request) = match change {
                 Change::Force { .. } => (resolve_replicated(&api.router.read().await?.state, &resource)?, log_request),
-                Change::Rebuild { .. } => {
+                Change::Rebuild { node } => {
                     let latest = api.router.read().await?;
-                    // An older node would stop at this entry.
-                    latest.state.check_level(Feature::ReplicaDetails.since())?;
+                    check_can_rebuild(&latest.state, NodeId(node))?;
                     (resolve_replicated(&latest.state, &resource)?, log_request)
                 }
                 _ => (resolve_copy(api, &resource, attempt).await?, log_request.id.into()),
@@ -40,6 +39,15 @@ pub(super) async fn answer(api: &ClientApi, log_request: model::Request, json: &
             api.router.execute(log_request, command.into()).await.map(|_| Json::Null)
         }
     }
+}
+
+/// An older node would stop at the entry, and the supervisor of an older resource host would ignore the request.
+fn check_can_rebuild(state: &State, node: NodeId) -> Result<(), Refusal> {
+    state.check_level(Feature::ReplicaDetails.since())?;
+    let is_older = state.host_of(node).is_some_and(|host| !host.version.supports(Feature::ReplicaDetails));
+    let Some(name) = state.config().nodes.get(&node).map(|node| &node.name).filter(|_| is_older) else { return Ok(()) };
+    let message = format!("The resource host of {name} is from an earlier release; restart the service there first");
+    Err(Refusal::new(Win32Code::ERROR_NOT_SUPPORTED, message).next("quorate status"))
 }
 
 /// Also keeps the command from a cluster of a lower functional level, which has no copies.

@@ -52,7 +52,7 @@ impl Supervisor {
             (self.archiving.backlog.clone(), own.clone(), primary.clone(), self.segment_bytes);
         let files =
             blocking(move || backlog.take_over(&own, &primary, segment_bytes).and_then(|()| backlog.files())).await?;
-        (self.archiving.has_backlog, self.archiving.due) = (!files.is_empty(), Instant::now());
+        self.archiving.has_backlog = !files.is_empty();
         self.push_backlog().await
     }
 

@@ -39,7 +39,10 @@ enum Topic {
     Maintenance,
     Replication,
     Replay,
+    Sessions,
     Configuration,
+    Certificate,
+    Lowering,
     AlterSystem,
     ClientRules,
     Settings,
@@ -71,6 +74,8 @@ struct Supervisor {
     password_verifier: String,
     settings: settings::State,
     raised_limits: limits::Raised,
+    /// The server does not run with the configured limits, as with more prepared transactions than those allow.
+    has_lowering_failed: bool,
     standby: standby::State,
     /// Set from the request to promote until the server has exited.
     primary: Option<primary::State>,
@@ -113,6 +118,7 @@ pub async fn supervise(
         segment_bytes: 0,
         settings: Default::default(),
         raised_limits: Default::default(),
+        has_lowering_failed: false,
         standby: Default::default(),
         primary: None,
         rebuild: Default::default(),
@@ -250,7 +256,7 @@ impl Supervisor {
         let mount_points = mounts::mount_points(&directories)?;
         self.update_report(|report| report.details.mount_points = mount_points);
         let reviewed = self.review_configuration(connection).await;
-        let repaired = self.repair_replication_user(connection).await;
+        let repaired = self.repair_roles(connection).await.and(self.check_sessions().await);
         let watched = self.watch_archiver(connection, assignment).await;
         self.maintain_slots(connection, assignment).await.and(reviewed).and(repaired).and(watched)
     }

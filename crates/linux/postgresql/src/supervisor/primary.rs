@@ -89,6 +89,9 @@ impl Supervisor {
             self.state().synchronous_checkpoint = Checkpoint::Needed;
         }
         self.configure(connection, assignment, RoleSettings::primary(quorum, term)).await?;
+        if connection.is_in_template && !connection.row("SELECT pg_is_in_recovery()").await?.is_true(0) {
+            return repair_database(connection).await.map(|()| BUSY);
+        }
         let last = self.state().reported.clone();
         let mut status = match &last {
             Some((status, _)) => status.clone(),
@@ -123,7 +126,7 @@ impl Supervisor {
     /// Begins the promotion of a detached server. One with raised limits is restarted first, or they could never be lowered.
     pub(super) async fn promote(&mut self, assignment: &Assignment, leadership: &Leadership, wal: &Wal) -> Result<()> {
         let limits = self.raised_limits.for_primary(assignment.instruction.slots.len());
-        if limits == self.raised_limits {
+        if limits == self.raised_limits || self.has_lowering_failed {
             return self.begin_term(assignment, leadership, wal);
         }
         self.stop_server().await?;
@@ -139,10 +142,17 @@ impl Supervisor {
         Ok(())
     }
 
-    /// A dump of roles, for example, overwrites the password.
-    pub(super) async fn repair_replication_user(&self, connection: &Connection) -> Result<()> {
+    /// Repairs the two roles without which no replica could start or stream. A dump of roles, for example, overwrites them.
+    pub(super) async fn repair_roles(&self, connection: &Connection) -> Result<()> {
         if self.primary.as_ref().and_then(State::timeline).is_none() {
             return Ok(());
+        }
+        if !connection.row("SELECT rolcanlogin FROM pg_roles WHERE rolname = current_user").await?.is_true(0) {
+            eprintln!(
+                "letting the role {} log in again; ClientAuthentication can bar it from the network",
+                self.config.user
+            );
+            connection.rows("ALTER ROLE CURRENT_USER LOGIN").await?;
         }
         let query = format!(
             "SELECT rolpassword FROM pg_authid WHERE rolname = '{REPLICATION_USER}' AND rolcanlogin AND rolreplication
@@ -180,7 +190,8 @@ impl Supervisor {
         if !connection.row(&statements).await?.text(0).starts_with(&format!("{timeline:08X}")) {
             return Err(Error::Unexpected("timeline"));
         }
-        self.maintain_slots(connection, assignment).await?;
+        // Without one of its slots, a primary still serves the other standbys. Housekeeping reports the error.
+        drop(self.maintain_slots(connection, assignment).await);
         remove(&self.data.path.join("promote"))?;
         let (history, state) = (self.wal_files.history(timeline)?, self.state());
         state.promoted = Instant::now();
@@ -276,6 +287,16 @@ impl State {
         };
         Ok(leadership.eligible.iter().filter_map(progress).collect())
     }
+}
+
+/// The supervisors' sessions and `pg_rewind` use the database `postgres`.
+async fn repair_database(connection: &Connection) -> Result<()> {
+    eprintln!("repairing the database postgres");
+    let statement = match connection.rows("SELECT FROM pg_database WHERE datname = 'postgres'").await?.is_empty() {
+        true => "CREATE DATABASE postgres TEMPLATE template0",
+        false => "ALTER DATABASE postgres ALLOW_CONNECTIONS true",
+    };
+    connection.rows(statement).await.map(drop)
 }
 
 fn differs_beyond_positions(old: &PrimaryStatus, new: &PrimaryStatus) -> bool {

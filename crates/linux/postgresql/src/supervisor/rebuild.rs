@@ -8,9 +8,11 @@ use crate::error::{Error, Result};
 use crate::mounts::check_mounted;
 use crate::programs::Programs;
 use crate::replacement::BUILDING;
+use crate::server_log;
 use replication::request::Assignment;
 use replication::streaming::{Action, Status, Upstream, Wal};
 use std::cell::Cell;
+use std::fs;
 use std::path::{Path, PathBuf};
 use std::time::{Duration, Instant};
 
@@ -123,6 +125,7 @@ impl Supervisor {
     ) -> Result<()> {
         let result = async {
             self.save_diverged_log(&upstream.status.wal, own).await?;
+            self.save_server_logs(own);
             if may_rewind && self.query_primary(assignment, READ_LOOSE_FILES).await.is_ok() {
                 self.rewind(assignment).await
             } else {
@@ -194,6 +197,17 @@ impl Supervisor {
             saved.iter().rev().skip(SAVED_LOGS_MAX).try_for_each(|name| remove(&all.join(name)))
         })
         .await
+    }
+
+    /// The files of `logging_collector` may say why the server has failed, and the primary's would replace them.
+    fn save_server_logs(&self, own: &Wal) {
+        let Some(logs) = server_log::collector_directory(&self.data.path) else { return };
+        let saved = self.config.local_directory().join(format!("diverged/{:08X}/log", own.end.timeline));
+        if !saved.exists()
+            && let Err(error) = fs::create_dir_all(&saved).and_then(|()| fs::rename(&logs, &saved))
+        {
+            eprintln!("{} cannot be kept: {error}", logs.display());
+        }
     }
 
     async fn rewind(&mut self, assignment: &Assignment) -> Result<()> {

@@ -7,7 +7,9 @@ use crate::data_directory::{read_if_present, remove, write, write_durably};
 use crate::error::{Error, Result};
 use crate::file_settings::{self, Entry, Origin};
 use replication::request::Assignment;
+use std::fs::File;
 use std::path::Path;
+use tokio_postgres::error::SqlState;
 
 const SETTINGS_FILE: &str = "settings.conf";
 const CANDIDATE_FILE: &str = "candidate.conf";
@@ -170,8 +172,10 @@ impl Supervisor {
         Ok(may_retry)
     }
 
-    /// Gives the file of ALTER SYSTEM back if the server does not start without it either.
-    pub(super) fn undo_rejection(&mut self) -> Result<()> {
+    /// For a server that does not start with the last working configuration either.
+    pub(super) fn undo_fall_back(&mut self) -> Result<()> {
+        (self.settings.variant.is_last_working, self.settings.has_start_failed) = (false, false);
+        self.set_problem(Topic::Configuration, None);
         if !std::mem::take(&mut self.settings.has_rejected) {
             return Ok(());
         }
@@ -219,8 +223,11 @@ impl Supervisor {
         );
         self.set_problem(Topic::AlterSystem, rejected.exists().then_some(problem));
         let entries = self.read_entries(connection).await?;
+        let unreadable = file_settings::certificate_files(&entries)
+            .find_map(|name| Some((name, File::open(self.data.path.join(name)).err()?)));
+        self.set_problem(Topic::Certificate, unreadable.map(|(name, error)| format!("it cannot load {name}: {error}")));
         if self.settings.variant.is_last_working || self.settings.valid.as_ref() != Some(&entries) {
-            if let Err(error) = self.check_candidate(&self.config.includes()).await {
+            if let Err(error) = self.check_files().await {
                 let problem = format!("it keeps the last configuration that worked, because of: {}", reason_of(&error));
                 self.set_problem(Topic::Configuration, Some(problem));
                 (self.settings.has_start_failed, self.settings.valid) = (false, None);
@@ -242,6 +249,29 @@ impl Supervisor {
         let checksums = file_settings::checksums(&entries, &self.config.client_rules(&[])?);
         self.update_report(|report| report.details.configuration = checksums);
         self.settings.valid = Some(entries);
+        Ok(())
+    }
+
+    /// A library for sessions is loaded only when one begins.
+    async fn check_files(&mut self) -> Result<()> {
+        write(&self.config.local_directory().join(CANDIDATE_FILE), &self.config.includes())?;
+        let libraries = self.configured_value("session_preload_libraries", CANDIDATE_FILE).await?;
+        match self.server().endpoint.try_session(Some(&libraries)).await {
+            Err(error) if error.has_code(&[SqlState::UNDEFINED_FILE]) => Err(error),
+            // `check_sessions` reports the other errors.
+            _ => Ok(()),
+        }
+    }
+
+    /// Reports a server that admits nobody, and goes back from a library that cannot be loaded.
+    pub(super) async fn check_sessions(&mut self) -> Result<()> {
+        let error = self.server().endpoint.try_session(None).await.err();
+        if error.as_ref().is_some_and(|error| error.has_code(&[SqlState::UNDEFINED_FILE])) && self.fall_back()? {
+            let (role, variant) = (self.server().role.clone(), self.settings.variant);
+            self.config.write_main_file(&role, variant)?;
+            return self.server().reload().await;
+        }
+        self.set_problem(Topic::Sessions, error.map(|error| format!("it refuses new sessions: {error}")));
         Ok(())
     }
 

@@ -104,18 +104,25 @@ impl Supervisor {
     /// Returns an error unless another start may succeed, or the administrator is in charge.
     pub(super) async fn recover_from_exit(&mut self, status: &str) -> Result<()> {
         let server = self.server.take().expect("it has just exited");
-        let (was_starting, mode) = (!server.has_opened() && self.primary.is_none(), server.mode);
+        let (has_opened, mode) = (server.has_opened(), server.mode);
         let log = server.final_log(&self.data).await;
         let cause = server_log::cause_of_exit(&log);
-        if was_starting && mode != Mode::ClosedStandby {
+        if mode == Mode::ClosedStandby && !has_opened {
+            let problem = format!("it cannot be promoted with its lower limits: {}", cause.unwrap_or(status));
+            self.set_problem(Topic::Lowering, Some(problem));
+            (self.resigned_term, self.has_lowering_failed) = (self.primary.take().map(|primary| primary.term), true);
             self.standby = Default::default();
-            let may_retry = self.raise_limits().await.unwrap_or(false)
-                || !server_log::has_crashed(&log) && self.fall_back_after_start(cause.unwrap_or(status))?
-                || self.rebuild.pending_rewind.take().is_some();
-            if may_retry {
+            return Ok(());
+        }
+        if !has_opened && self.primary.is_none() {
+            self.standby = Default::default();
+            if self.raise_limits().await.unwrap_or(false) || self.fall_back_after_start(cause.unwrap_or(status))? {
                 return Ok(());
             }
-            self.undo_rejection()?;
+            self.undo_fall_back()?;
+            if self.rebuild.pending_rewind.take().is_some() {
+                return Ok(());
+            }
         }
         let error = Error::Exited(cause.map_or_else(|| status.to_owned(), |cause| format!("{cause} ({status})")));
         let assignment = self.assignments.borrow().clone();
