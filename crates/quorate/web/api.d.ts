@@ -794,4 +794,5 @@ interface Results {
     'volume-backup': DoneView;
     'replica-list': Array<ReplicaView>;
     'replica-force-promotion': DoneView;
+    'replica-rebuild': DoneView;
 }

@@ -29,7 +29,7 @@ fn commit_on_one_standby_survives_although_that_has_not_replayed_it() {
 #[test]
 #[ignore = "slow: ./check full ignored"]
 fn deposed_primary_that_keeps_running_commits_nothing() {
-    let Some(it) = Fixture::with_database(3, "") else { return };
+    let Some(it) = Fixture::with_database(3, "Settings=logging_collector=on") else { return };
     it.sh("n1", "sql 'create table t (id int)'");
     it.db.lab.freeze("n1", |process| process.name != "postgres");
     it.eventually("n2", "quorate --timeout 2s replica list | grep 'n[23] *Primary'");
@@ -40,7 +40,10 @@ fn deposed_primary_that_keeps_running_commits_nothing() {
     it.eventually("n1", "grep failed /run/commit");
     it.healthy();
     assert_eq!(it.sh("n1", "sql 'select count(*) from t' n1"), "0");
-    it.sh("n1", &format!("quorate events | grep 'is rewound'; ls {DATA}.quorate/diverged/*/0*"));
+    it.sh(
+        "n1",
+        &format!("quorate events | grep 'is rewound'; ls {DATA}.quorate/diverged/*/0* {DATA}.quorate/diverged/*/log/*"),
+    );
     assert!(it.run("n1", "quorate events | grep 'n1 takes a base backup'").is_err());
 }
 
@@ -113,4 +116,18 @@ fn primary_of_two_continues_alone_and_then_has_no_successor() {
     let primary = it.healthy();
     it.db.lab.power_off(&primary);
     assert_eq!(it.eventually(if primary == "n1" { "n2" } else { "n1" }, "sql 'select count(*) from t'"), "1");
+}
+
+/// policies 35.10
+#[test]
+#[ignore = "slow: ./check full ignored"]
+fn stale_replica_is_not_promoted_by_forced_quorum_alone() {
+    let Some(it) = Fixture::with_database(2, "") else { return };
+    it.db.lab.power_off("n1");
+    it.eventually("n2", "sql 'create table if not exists t ()'");
+    it.db.lab.power_off("n2");
+    it.ok(it.db.boot("n1", "quorate quorum force --others-are-off"));
+    it.eventually("n1", "quorate --timeout 2s explain DB | grep 'without the data of n2'");
+    it.sh("n1", "quorate replica force-promotion DB --accept-data-loss");
+    it.eventually("n1", "sql 'create table t ()'");
 }

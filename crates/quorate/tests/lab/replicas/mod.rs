@@ -1,8 +1,11 @@
 //! Tests replicated resources with real servers.
 
 mod agents;
+mod backups;
 mod commit_safety;
+mod configuration;
 mod operation;
+mod recovery;
 
 use crate::fixture::Permit;
 use lab::replicated_database::{DEADLINE, ReplicatedDatabase};

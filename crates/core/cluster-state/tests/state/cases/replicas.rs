@@ -9,13 +9,15 @@ use replication::promotable::{SCORE, Scope};
 use replication::streaming::{Position, Report, Status, Wal};
 use replication::{Change, Record};
 
-/// `replica score N|done|fails WHY|force|detached TIMELINE LSN [restored]|streams-to [NODE ...] [confirmed]|rewinds`.
+/// The README of the cases has the verbs.
 pub(crate) fn command(world: &World, node: NodeId, tokens: &mut Tokens) -> Result<MemberCommand, CaseError> {
     let original = world.state.replicated_resources().next().ok_or("no resource is replicated")?;
     let (record, copy) = (world.state.replication(original).unwrap(), world.state.replica_on(original, node).unwrap());
     let verb = tokens.next("what the replica does")?;
     let change = match (verb.as_str(), &*record) {
         ("force", _) => Change::Force { node: None },
+        ("accept", _) => Change::Force { node: Some(node.0) },
+        ("rebuild", _) => Change::Rebuild { node: node.0 },
         ("done", _) => record.expected_change(node.0).ok_or("it has nothing to do")?,
         ("score", _) => {
             Change::SetAttribute { scope: Scope::Transient(node.0), name: SCORE.into(), value: tokens.try_next() }
@@ -25,7 +27,7 @@ pub(crate) fn command(world: &World, node: NodeId, tokens: &mut Tokens) -> Resul
         }
         (verb, Record::Streaming(record)) => Change::Report(report(world, record, node, verb, tokens)?.into()),
     };
-    let resource = if verb == "force" { original } else { copy };
+    let resource = if matches!(change, Change::Force { .. } | Change::Rebuild { .. }) { original } else { copy };
     Ok(MemberCommand::Replica(ReplicaCommand {
         resource,
         attempt: world.state.resource_runtime(copy).unwrap().attempt,
@@ -49,6 +51,8 @@ fn report(
             let end = Position { timeline: timeline?, lsn: lsn?.into() };
             *status = Status::Detached { term: record.term, wal: Wal { end, ..Wal::default() } };
             (report.started_at, report.data_id) = (Some(end), tokens.accept("restored").then_some(1));
+            report.details.is_cleanly_stopped = tokens.accept("adopted");
+            report.details.is_closed = report.details.is_cleanly_stopped || tokens.accept("closed");
         }
         ("streams-to", Status::Primary(status)) => {
             let nodes = tokens.take_until(&["confirmed"]);
@@ -56,6 +60,11 @@ fn report(
             status.replayed = status.standbys.iter().map(|node| (*node, 50)).collect();
             status.confirmed_quorum =
                 record.quorums.last().map(|quorum| quorum.id).filter(|_| tokens.accept("confirmed"));
+        }
+        ("sees-lag-of", _) => {
+            let nodes = tokens.take_until(&[]);
+            report.details.lagging =
+                nodes.iter().map(|name| world.node(name).map(|id| id.0)).collect::<Result<_, _>>()?;
         }
         ("rewinds", status) => *status = Status::Rewinding { percent: 0 },
         ("copies", status) => *status = Status::Copying { percent: 0 },

@@ -101,6 +101,10 @@ pub(crate) fn run_step(world: &mut World, step: &str) -> Result<Vec<String>, Cas
             Vec::new()
         }
         "forced-quorum" => world.force_quorum().map(|()| Vec::new())?,
+        "force-quorum-on" => {
+            world.continue_alone(world.node(&tokens.next("a node")?)?);
+            Vec::new()
+        }
         "snapshot" => {
             world.state = State::from_image(world.state.to_image()).map_err(CaseError::new)?;
             Vec::new()

@@ -13,7 +13,7 @@ use model::{
 };
 use replication::Change;
 use replication::promotable::Scope;
-use replication::streaming::{Position, PrimaryStatus, Report, Status, Wal};
+use replication::streaming::{Details, Position, PrimaryStatus, Report, Status, Wal};
 use std::sync::Arc;
 
 impl Generator<'_> {
@@ -232,6 +232,7 @@ impl Generator<'_> {
         let change = any_variant!(self, Change {
             3 => Report(Box::new(self.replica_report(term, sequence))),
             2 => Force { node: self.maybe(|this| this.node_id().0) },
+            1 => Rebuild { node: self.node_id().0 },
             1 => StepDone { step, error: self.maybe(Self::text) },
             2 => SetAttribute {
                 scope: any_variant!(self, Scope { 1 => Cluster {}, 1 => Permanent(node.0), 2 => Transient(node.0), }),
@@ -239,7 +240,7 @@ impl Generator<'_> {
                 value: self.pick([None, Some("-1"), Some("1"), Some("10"), Some("INFINITY")]).map(String::from),
             },
         });
-        let resource = if matches!(change, Change::Force { .. }) { original } else { copy };
+        let resource = if matches!(change, Change::Force { .. } | Change::Rebuild { .. }) { original } else { copy };
         let attempt = self.state.resource_runtime(resource).map_or(Attempt(1), |runtime| runtime.attempt);
         ReplicaCommand { resource, attempt, change }
     }
@@ -266,7 +267,20 @@ impl Generator<'_> {
             1 => Demoted { term },
         });
         let data_id = self.maybe(|this| this.number().into());
-        Report { sequence, data_id, started_at: self.maybe(Self::position), status, problem: self.maybe(Self::text) }
+        let details = Details {
+            is_closed: self.chance(20),
+            is_cleanly_stopped: self.chance(20),
+            lagging: self.some(|this| this.node_id().0).into_iter().collect(),
+            ..Details::default()
+        };
+        Report {
+            sequence,
+            data_id,
+            started_at: self.maybe(Self::position),
+            status,
+            problem: self.maybe(Self::text),
+            details,
+        }
     }
 
     fn position(&mut self) -> Position {

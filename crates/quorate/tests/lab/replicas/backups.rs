@@ -1,0 +1,106 @@
+//! Runs the procedures of docs/postgresql.md for backups, restores and upgrades.
+
+use super::Fixture;
+use lab::replicated_database::DATA;
+
+const MANUAL: &str = include_str!("../../../../../docs/postgresql.md");
+
+/// Returns the first block of a language after a heading.
+fn block(heading: &str, language: &str) -> &'static str {
+    let (_, section) = MANUAL.split_once(&format!("# {heading}")).expect("the heading exists");
+    section
+        .split_once(&format!("```{language}\n"))
+        .and_then(|(_, rest)| rest.split("```").next())
+        .expect("it has a block")
+}
+
+/// Returns the commands after a heading, with patience for a busy machine and an end to their waiting.
+fn procedure(heading: &str) -> String {
+    let (prelude, commands) = (r#"quorate() { command quorate --timeout 5m "$@"; }"#, block(heading, "sh"));
+    format!("timeout 10m sh -ec \"$(cat <<'END'\n{prelude}\n{commands}END\n)\"")
+}
+
+fn with_backups() -> Option<Fixture> {
+    lab::program_or_skip("pgbackrest")?;
+    let it = Fixture::with_database(3, "")?;
+    let repository = it.db.lab.dir().join("backup").display().to_string();
+    for node in it.db.lab.nodes() {
+        it.ok(node.write("/etc/pgbackrest.conf", &block("Backups", "ini").replace("/srv/backup", &repository)));
+    }
+    it.sh("n1", &format!("chmod 755 {}; install -d -o postgres {repository}", it.db.lab.dir().display()));
+    it.sh("n1", &procedure("Backups"));
+    it.healthy();
+    Some(it)
+}
+
+#[test]
+#[ignore = "slow: ./check full ignored"]
+fn dropped_table_is_restored_from_an_archive_that_has_seen_a_failover() {
+    let Some(it) = with_backups() else { return };
+    let (primary, away) = (it.healthy(), "/etc/pgbackrest.conf");
+    it.sh(&primary, &format!("mv {away} {away}.off; sql 'create table t as select 7'; sql 'select pg_switch_wal()'"));
+    it.eventually("n1", "quorate replica list | grep 'cannot archive'");
+    it.db.lab.power_off(&primary);
+    let other = if primary == "n1" { "n2" } else { "n1" };
+    it.eventually(other, "sql 'create table if not exists u ()'");
+    it.ok(it.db.boot(&primary, ""));
+    it.eventually(other, "quorate replica list | grep 'wait in .*unarchived'");
+    it.sh(&primary, &format!("mv {away}.off {away}"));
+    it.eventually(other, "! quorate replica list | grep archive");
+
+    let target = it.sh("n1", "sql 'select now()'; sql 'drop table t'");
+    it.sh(&it.healthy(), "runuser -u postgres -- pgbackrest --stanza=DB check");
+    it.sh("n1", &format!("export TARGET='{target}'\n{}", procedure("Restore to a point in time")));
+    assert_eq!(it.healthy(), "n1");
+    assert_eq!(it.sh("n1", "sql 'table t' n2; sql 'table t' n3"), "7\n7");
+}
+
+/// `QUORATE_NEW_POSTGRESQL` names the programs of a later version. Without it, the upgrade is to the same one.
+#[test]
+#[ignore = "slow: ./check full ignored"]
+fn upgraded_database_is_accepted_and_copied() {
+    let Some(it) = Fixture::with_database(3, "") else { return };
+    let old = it.sh("n1", "sql 'create table t as select 7'; ls -d /usr/lib/postgresql/*/bin | tail -1");
+    let new = std::env::var("QUORATE_NEW_POSTGRESQL").unwrap_or(old.clone());
+    let online = "quorate group online DB-replica";
+    // The servers with the old data do not start with the new programs.
+    let changed =
+        format!("quorate resource set DB-replica BinDirectory={new}; quorate --no-wait group online DB-replica");
+    let procedure =
+        procedure("Upgrade to a new major version").replace(online, if new == old { online } else { &changed });
+    it.sh("n1", &format!("export OLD={old} NEW={new}\n{procedure}"));
+    assert_eq!(it.healthy(), "n1");
+    it.db.lab.power_off("n1");
+    assert_eq!(it.eventually("n2", "sql 'table t'"), "7");
+    it.sh("n2", &format!("{new}/postgres --version | grep \" $(cat {DATA}/PG_VERSION)\\.\""));
+}
+
+#[test]
+#[ignore = "slow: ./check full ignored"]
+fn logical_slot_survives_a_failover_and_a_switchover_back() {
+    let Ok(programs) = std::env::var("QUORATE_NEW_POSTGRESQL") else {
+        return lab::skip("QUORATE_NEW_POSTGRESQL does not name the programs of PostgreSQL 17 or later");
+    };
+    let Some(it) = Fixture::with_database(3, &format!("BinDirectory={programs} Settings=wal_level=logical")) else {
+        return;
+    };
+    let is_copied = |node: &str| {
+        let advance = "sql \"select pg_replication_slot_advance('s', pg_current_wal_lsn())\"";
+        it.eventually(
+            node,
+            &format!(
+                "{advance}; sql 'select 1 from pg_replication_slots where synced and not temporary' {node} | grep 1"
+            ),
+        )
+    };
+    it.sh("n1", "sql 'create table t (id int)'; sql \"select pg_create_logical_replication_slot('s', 'test_decoding', failover => true)\"");
+    ["n2", "n3"].iter().for_each(|node| drop(is_copied(node)));
+    it.sh("n1", "sql 'insert into t values (7)'");
+    it.db.lab.power_off("n1");
+    it.eventually("n2", "sql \"select data from pg_logical_slot_peek_changes('s', null, null)\" | grep 'INSERT.*7'");
+    it.ok(it.db.boot("n1", ""));
+    is_copied("n1");
+    it.healthy();
+    it.sh("n1", "sql 'insert into t values (8)'; quorate group move DB n1");
+    it.eventually("n2", "sql \"select data from pg_logical_slot_peek_changes('s', null, null)\" | grep 'INSERT.*8'");
+}
