@@ -23,8 +23,8 @@ mod tests {
 
     #[test]
     fn only_lines_of_this_suite_count() {
-        let list = "# chaos/panic\n\nupgrade/runs-twice text\nchaos/restore-fails-after-task-run text\n";
-        assert_eq!(parse(list).unwrap(), [Kind::RestoreFailsAfterTaskRun].into());
+        let list = "# chaos/panic\n\nupgrade/runs-twice text\nchaos/restore-fails text\n";
+        assert_eq!(parse(list).unwrap(), [Kind::RestoreFails].into());
     }
 
     #[test]

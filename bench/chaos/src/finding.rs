@@ -3,9 +3,6 @@
 use clap::ValueEnum;
 
 /// The stable names of findings, which the list of expected failures uses in kebab case.
-///
-/// Each judgement has a general kind. A finding gets a specific one only if its cause was observed, so that an expected
-/// failure hides no other fault with the same symptom.
 #[derive(ValueEnum, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug)]
 pub enum Kind {
     RunsTwice,
@@ -18,10 +15,8 @@ pub enum Kind {
     RestoreFails,
     NotLinearizable,
     CommitLost,
+    ArchiveIsIncomplete,
     Panic,
-
-    // A cause of `RestoreFails`.
-    RestoreFailsAfterTaskRun,
 }
 
 #[derive(Clone, PartialEq, Eq, Debug)]

@@ -143,10 +143,11 @@ impl<'a> Nemesis<'a> {
         Ok(())
     }
 
-    /// Gives the witness and the nodes their votes back, which only an administrator can do.
-    pub fn restore_votes(&self) -> Result<(), Skip> {
+    /// Gives the witness and the nodes their votes back, and replaces a backup whose log may have been destroyed.
+    pub fn repair_as_administrator(&self) -> Result<(), Skip> {
         self.injections.iter().try_for_each(|Injection { fault, node }| match fault {
             Fault::WitnessEmptied | Fault::WitnessRemoved => self.cluster.set_witness(),
+            Fault::PostgresRestored => postgres::back_up(self.cluster),
             Fault::VoteTaken => self.cluster.retry(|| self.cluster.run(&["node", "set", node, "NodeWeight=1"])),
             _ => Ok(()),
         })

@@ -4,19 +4,75 @@ use crate::cluster::TestCluster;
 use crate::workload::Workload;
 use lab::sql_clients::{SqlClients, sql};
 use lab::{Node, Process, Skip};
+use std::collections::BTreeSet;
+use std::time::Duration;
 
 pub const ADDRESS: &str = "10.77.0.100";
 pub const READ_ADDRESS: &str = "10.77.0.101";
 pub const REPLICA_GROUP: &str = "Postgres-replica";
 const DATA: &str = "/var/lib/postgresql/Postgres";
+const RESTORED: &str = "/var/lib/postgresql/restored";
+const RESTORE_TIMEOUT: Duration = Duration::from_secs(600);
+const ARCHIVING: &str = "Settings=archive_mode=on,archive_command=pgbackrest --stanza=DB archive-push %p";
+/// A transaction with more subtransactions than a standby can track, which stays open while checkpoints are taken.
+const BATCH_JOB: &str = "DO $$ BEGIN FOR i IN 1..100 LOOP
+    BEGIN INSERT INTO batch SELECT generate_series(1, 200); EXCEPTION WHEN unique_violation THEN NULL; END;
+    END LOOP; PERFORM pg_sleep(15); END $$";
+/// Truncating conflicts with the reports on the standbys.
+const CLEAN_UP: &str = "CHECKPOINT; SET lock_timeout = '20s'; TRUNCATE batch";
+const REPORT: &str = "SELECT count(*), pg_sleep(20) FROM batch";
 
 pub fn create(cluster: &TestCluster) -> Result<(), Skip> {
     let replicas = cluster.nodes().len();
     let role = ["role", "create", "database", &Workload::Postgres.group(), "--replicas", &replicas.to_string()];
     let access =
         ["--address", ADDRESS, "--read-address", READ_ADDRESS, "ClientAuthentication=host all postgres all trust"];
-    cluster.run(&[&role[..], &access].concat())?;
-    wait_for_standbys(cluster)
+    let (directory, repository) = (cluster.lab.dir().display().to_string(), cluster.file("backup"));
+    let settings = format!(
+        "[global]\nrepo1-path={repository}\nstart-fast=y\ncompress-type=lz4\nlock-path={repository}/locks\n[DB]\npg1-path={DATA}\npg1-socket-path={DATA}.quorate\n"
+    );
+    for node in cluster.lab.nodes() {
+        node.write("/etc/pgbackrest.conf", &settings)?;
+        node.run("sh", &["-ec", &format!("chmod 755 {directory}; install -d -o postgres {repository}")])?;
+    }
+    cluster.run(&[&role[..], &access, &[ARCHIVING]].concat())?;
+    wait_for_standbys(cluster)?;
+    run_pgbackrest(cluster, "stanza-create")?;
+    back_up(cluster)
+}
+
+/// Runs a command of pgBackRest on the primary.
+fn run_pgbackrest(cluster: &TestCluster, command: &str) -> Result<(), Skip> {
+    cluster.retry(|| {
+        let primary = sql(&cluster.lab, ADDRESS, "SELECT pg_read_file('/proc/sys/kernel/hostname')")?;
+        as_postgres(cluster.lab.node(&primary), &format!("pgbackrest --stanza=DB {command}"))
+    })
+}
+
+fn as_postgres(node: &Node, script: &str) -> Result<(), Skip> {
+    node.run("runuser", &["-u", "postgres", "--", "sh", "-ec", &format!("cd /; exec 1>&2; {script}")]).map(drop)
+}
+
+pub fn back_up(cluster: &TestCluster) -> Result<(), Skip> {
+    run_pgbackrest(cluster, "backup")
+}
+
+/// Restores the latest backup beside the replica on n1, and returns how many of the commits until now it lacks.
+pub fn count_missing_in_archive(cluster: &TestCluster, clients: &SqlClients) -> Result<usize, Skip> {
+    let committed = clients.rows("committed");
+    run_pgbackrest(cluster, "check")?;
+    let script = format!(
+        "pgbackrest --stanza=DB --pg1-path={RESTORED} --archive-mode=off restore
+        echo 'host all all all trust' >{RESTORED}/pg_hba.conf
+        $(ls /usr/lib/postgresql/*/bin/pg_ctl | tail -1) start -t 600 -D {RESTORED} -l {RESTORED}.log -o '-p 5433 -h *' ||
+            {{ tail {RESTORED}.log; false; }}"
+    );
+    as_postgres(cluster.lab.node("n1"), &script)?;
+    let restored = format!("{} port=5433 target_session_attrs=primary", lab::client_address(1));
+    let stored = lab::wait::within(RESTORE_TIMEOUT, || sql(&cluster.lab, &restored, "TABLE ledger").ok());
+    let stored = stored.ok_or_else(|| Skip("the restore does not end".into()))?;
+    let stored: BTreeSet<u64> = stored.lines().filter_map(|line| line.parse().ok()).collect();
+    Ok(committed.iter().filter(|(_, id)| !stored.contains(id)).count())
 }
 
 fn wait_for_standbys(cluster: &TestCluster) -> Result<(), Skip> {
@@ -30,7 +86,11 @@ fn wait_for_standbys(cluster: &TestCluster) -> Result<(), Skip> {
 
 /// Starts a client at the address and one on each node, so that there are writers on both sides of every partition.
 pub fn start_clients(cluster: &TestCluster) -> Result<SqlClients, Skip> {
-    let clients = SqlClients::start(&cluster.lab, &[ADDRESS])?;
+    let mut clients = SqlClients::start(&cluster.lab, &[ADDRESS])?;
+    sql(&cluster.lab, ADDRESS, "CREATE TABLE batch (id int)")?;
+    for (host, statement, pause_s) in [(ADDRESS, BATCH_JOB, 1), (ADDRESS, CLEAN_UP, 7), (READ_ADDRESS, REPORT, 1)] {
+        clients.repeat(&cluster.lab, host, statement, pause_s)?;
+    }
     cluster.nodes().iter().try_for_each(|node| clients.start_on(&cluster.lab, node))?;
     Ok(clients)
 }

@@ -124,9 +124,9 @@ mod tests {
     use super::*;
 
     #[test]
-    fn expected_cause_does_not_excuse_its_symptom() {
-        let mut report = Report::new([Kind::RestoreFailsAfterTaskRun].into());
-        report.add([Finding::new(Kind::RestoreFailsAfterTaskRun, "")]);
+    fn expected_kind_excuses_no_other() {
+        let mut report = Report::new([Kind::Panic].into());
+        report.add([Finding::new(Kind::Panic, "")]);
         assert_eq!(report.unexpected(), 0);
         report.add([Finding::new(Kind::RestoreFails, "")]);
         assert_eq!(report.unexpected(), 1);

@@ -6,7 +6,7 @@ use crate::report::Report;
 use crate::round::Driver;
 use crate::schedule::{Plan, Schedule};
 use crate::workload::Workload;
-use crate::{clients, evidence, expected, setup};
+use crate::{clients, evidence, expected, judge, postgres, setup};
 use lab::Skip;
 use std::cell::LazyCell;
 use std::process::ExitCode;
@@ -74,6 +74,8 @@ fn run_cluster(
     report.count("registry operations with an unknown outcome", history.unknown());
     if let Some(clients) = &cluster.sql_clients {
         report.count("PostgreSQL commits", clients.rows("committed").len());
+        report.add(judge::data::archive(postgres::count_missing_in_archive(&cluster, clients)));
+        report.count("restores from the archive", 1);
     }
     result
 }

@@ -65,6 +65,9 @@ struct Arguments {
     /// Measure a replicated PostgreSQL beside Patroni instead.
     #[arg(long, conflicts_with_all = ["steady", "many", "haproxy", "peers", "only"])]
     postgres: bool,
+    /// Fill that database to this scale of pgbench, and keep pgbench running. A scale of 340 is 5 GB.
+    #[arg(long, requires = "postgres")]
+    scale: Option<u32>,
     /// Measure the throughput of that database with and without Quorate instead.
     #[arg(long, conflicts_with_all = ["steady", "many", "haproxy", "peers", "only", "postgres"])]
     pgbench: bool,
@@ -131,7 +134,7 @@ fn main() -> Result<(), Failure> {
         return postgres::throughput::measure(&arguments.quorate, arguments.runs);
     }
     if arguments.postgres {
-        return postgres::measure(&arguments.quorate, arguments.runs);
+        return postgres::measure(&arguments.quorate, arguments.runs, arguments.scale);
     }
     if !arguments.many.is_empty() {
         return measure_many(&arguments);

@@ -233,12 +233,13 @@ fn refused_or_ineffective_restore_is_found() {
     let refused = |error: &str| kinds(data::restore(Err(Skip(error.into())), false));
     assert_eq!(kinds(data::restore(Ok(()), true)), []);
     assert_eq!(kinds(data::restore(Ok(()), false)), [Kind::RestoreFails]);
-    assert_eq!(refused("LastResults is read-only"), [Kind::RestoreFailsAfterTaskRun]);
     assert_eq!(refused("Name is read-only"), [Kind::RestoreFails]);
 }
 
 #[test]
 fn lost_row_is_found() {
+    let restores = [Ok(0), Ok(1), Err(Skip("a segment is missing".into()))];
+    assert_eq!(kinds(restores.into_iter().filter_map(data::archive)), [Kind::ArchiveIsIncomplete; 2]);
     assert_eq!(kinds([[0, 0], [1, 0], [0, 1]].into_iter().filter_map(data::commits)), [Kind::CommitLost; 2]);
 }
 

@@ -54,7 +54,7 @@ fn transactions_per_second(lab: &Lab, host: &str) -> Result<f64, Failure> {
         .parse()?)
 }
 
-fn pgbench(lab: &Lab, host: &str, arguments: &[&str]) -> Result<String, Failure> {
+pub(super) fn pgbench(lab: &Lab, host: &str, arguments: &[&str]) -> Result<String, Failure> {
     let output = lab.client("pgbench").args(arguments).arg(format!("host={host} user=postgres")).output()?;
     if output.status.success() {
         Ok(String::from_utf8(output.stdout)?)

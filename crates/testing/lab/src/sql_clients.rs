@@ -10,7 +10,7 @@ pub struct SqlClients {
     record: PathBuf,
     /// The record of the clients on the nodes, whose commits do not show that the database can be reached.
     local_record: PathBuf,
-    remote: Child,
+    remote: Vec<Child>,
 }
 
 /// Runs a statement from the client machine, on a server that trusts it.
@@ -27,7 +27,20 @@ impl SqlClients {
         sql(lab, hosts[0], "CREATE TABLE ledger (id bigint PRIMARY KEY)")?;
         let record = lab.dir().join("sql-clients");
         let remote = lab.client(&tool()?.to_string_lossy()).arg("sql-client").arg(&record).args(hosts).spawn();
-        Ok(SqlClients { local_record: record.with_extension("local"), record, remote: remote? })
+        Ok(SqlClients { local_record: record.with_extension("local"), record, remote: vec![remote?] })
+    }
+
+    /// Runs a statement from the client machine again and again, whatever its result.
+    pub fn repeat(&mut self, lab: &Lab, host: &str, statement: &str, pause_s: u32) -> Result<(), Skip> {
+        let connection = format!("host={host} user=postgres connect_timeout=2 keepalives_idle=2 keepalives_interval=1");
+        self.repeat_command(lab, &["psql", "-Xw", "-c", statement, &connection], pause_s)
+    }
+
+    /// Repeats a command on the client machine until the lab is gone.
+    pub fn repeat_command(&mut self, lab: &Lab, command: &[&str], pause_s: u32) -> Result<(), Skip> {
+        let script = format!("exec >/dev/null 2>&1; while [ -e \"$0\" ]; do timeout 60 \"$@\"; sleep {pause_s}; done");
+        self.remote.push(lab.client("sh").args(["-c", &script]).arg(lab.dir()).args(command).spawn()?);
+        Ok(())
     }
 
     /// Starts a client on a node, which reaches that node's server in any partition.
@@ -78,7 +91,9 @@ impl SqlClients {
 
 impl Drop for SqlClients {
     fn drop(&mut self) {
-        let _ = self.remote.kill();
-        let _ = self.remote.wait();
+        for client in &mut self.remote {
+            let _ = client.kill();
+            let _ = client.wait();
+        }
     }
 }
