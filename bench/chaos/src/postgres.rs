@@ -27,7 +27,7 @@ pub fn create(cluster: &TestCluster) -> Result<(), Skip> {
     let role = ["role", "create", "database", &Workload::Postgres.group(), "--replicas", &replicas.to_string()];
     let access =
         ["--address", ADDRESS, "--read-address", READ_ADDRESS, "ClientAuthentication=host all postgres all trust"];
-    let (directory, repository) = (cluster.lab.dir().display().to_string(), cluster.file("backup"));
+    let (directory, repository) = (cluster.lab.dir().display().to_string(), cluster.file("pgbackrest"));
     let settings = format!(
         "[global]\nrepo1-path={repository}\nstart-fast=y\ncompress-type=lz4\nlock-path={repository}/locks\n[DB]\npg1-path={DATA}\npg1-socket-path={DATA}.quorate\n"
     );
@@ -64,7 +64,7 @@ pub fn count_missing_in_archive(cluster: &TestCluster, clients: &SqlClients) -> 
     let script = format!(
         "pgbackrest --stanza=DB --pg1-path={RESTORED} --archive-mode=off restore
         echo 'host all all all trust' >{RESTORED}/pg_hba.conf
-        $(ls /usr/lib/postgresql/*/bin/pg_ctl | tail -1) start -t 600 -D {RESTORED} -l {RESTORED}.log -o '-p 5433 -h *' ||
+        $(ls /usr/lib/postgresql/*/bin/pg_ctl | tail -1) start -t 600 -D {RESTORED} -l {RESTORED}.log -o '-p 5433 -h 0.0.0.0' ||
             {{ tail {RESTORED}.log; false; }}"
     );
     as_postgres(cluster.lab.node("n1"), &script)?;

@@ -124,12 +124,15 @@ impl Server {
         Ok(())
     }
 
-    /// Returns whether none of its processes is computing or waiting for the disk.
+    /// Returns whether the process that replays the log is neither computing nor waiting for the disk.
     pub fn is_idle(&self) -> bool {
-        let children =
-            self.process.id().and_then(|id| os::process::children(id.cast_signed()).ok()).unwrap_or_default();
-        let is_sleeping = |pid: &i32| os::process::stat(*pid).is_ok_and(|stat| stat.is_some_and(|it| it.sleeping));
-        !children.is_empty() && children.iter().all(is_sleeping)
+        let children = self.process.id().and_then(|id| os::process::children(id.cast_signed()).ok());
+        let is_startup = |pid: &i32| {
+            let title = os::process::argument(*pid, 0).ok().flatten().unwrap_or_default();
+            title.split(|byte| *byte == b' ').any(|word| word == b"startup")
+        };
+        let stat = children.into_iter().flatten().find(is_startup).and_then(|pid| os::process::stat(pid).ok()?);
+        stat.is_some_and(|stat| stat.sleeping)
     }
 
     pub fn log(&self, data: &DataDirectory) -> Lines {

@@ -11,8 +11,8 @@ use replication::request::Assignment;
 use replication::streaming::{Action, Status, Wal};
 use std::time::{Duration, Instant};
 
-/// A server whose processes have slept for this long has replayed all that it has.
-const IDLE_TIME: Duration = Duration::from_secs(1);
+/// A server whose replay has slept for this long has reached the end of its log. It looks for more once a second.
+const IDLE_TIME: Duration = Duration::from_millis(500);
 /// Time between two readings of the files of a server that streams.
 const READ_INTERVAL: Duration = Duration::from_secs(3);
 

@@ -22,7 +22,9 @@ fn database_returns_although_no_server_opens() {
     it.sh("n1", "sql 'select pg_switch_wal()'; sql \"select pg_logical_emit_message(false, 'x', repeat('x', 99999))\"");
     it.sh("n1", "sql 'insert into u select generate_series(1, 1000)'");
     ["n1", "n2", "n3"].iter().for_each(|node| it.db.lab.power_off(node));
-    ["n2", "n3"].iter().for_each(|node| it.ok(it.db.boot(node, "")));
+    // Clients that keep trying must not hide that replay has ended.
+    let client = "while ! pg_isready -q -h 127.0.0.1; do :; done >/dev/null 2>&1 &";
+    ["n2", "n3"].iter().for_each(|node| it.ok(it.db.boot(node, client)));
     assert_eq!(it.eventually("n2", "sql 'select count(*) from u'"), "1000");
     it.ok(it.db.boot("n1", ""));
     assert_eq!(it.healthy(), "n3");
