@@ -139,6 +139,11 @@ pub(super) fn choose_join(
     }
 }
 
+/// After an update of the package, a running server cannot load the new library of its WAL receiver.
+pub(super) fn needs_restart_to_stream(error: &str, assignment: &Assignment) -> bool {
+    error.starts_with("could not load library") && !is_in_maintenance(assignment)
+}
+
 /// Each base backup forces a checkpoint on the primary, so the pauses between failed ones grow.
 pub(super) fn retry_delay(failed_backups: u32) -> Duration {
     (RETRY_DELAY * (1 << failed_backups.saturating_sub(1).min(16))).min(RETRY_DELAY_MAX)
@@ -260,6 +265,18 @@ mod tests {
                 join,
                 "{words}: {own:?}"
             );
+        }
+    }
+
+    #[test]
+    fn standby_restarts_only_for_a_replaced_library() {
+        let replaced = "could not load library \"libpqwalreceiver.so\": undefined symbol";
+        for (error, words, restarts) in [
+            (replaced, "follow", true),
+            (replaced, "follow maintenance", false),
+            ("could not connect", "follow", false),
+        ] {
+            assert_eq!(needs_restart_to_stream(error, &assignment(words)), restarts, "{error}, {words}");
         }
     }
 

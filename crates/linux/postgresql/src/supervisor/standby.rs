@@ -1,6 +1,6 @@
 //! A server in recovery: detaches it, reads its position, and attaches it to another server.
 
-use super::decisions::{Join, choose_join, is_in_maintenance};
+use super::decisions::{Join, choose_join, is_in_maintenance, needs_restart_to_stream};
 use super::{BUSY, IDLE, Supervisor, Topic};
 use crate::config_files::{RoleSettings, quote, standby_name};
 use crate::connection::{Connection, within};
@@ -213,9 +213,12 @@ impl Supervisor {
         let is_replaying = std::mem::replace(&mut self.standby.replayed_lsn, row.lsn(1)?) != row.lsn(1)?;
         if self.standby.has_stalled(!is_streaming && !is_replaying) {
             let log = self.server.as_ref().map(|server| server.log(&self.data)).unwrap_or_default();
-            let problem = format!("it cannot stream from the primary: {}", last_error(&log).unwrap_or("see its log"));
-            self.set_problem(Topic::Replication, Some(problem));
+            let error = last_error(&log).unwrap_or("see its log");
+            self.set_problem(Topic::Replication, Some(format!("it cannot stream from the primary: {error}")));
             self.standby.following = None;
+            if needs_restart_to_stream(error, assignment) {
+                return self.stop_server().await.map(|()| BUSY);
+            }
         } else if is_streaming {
             self.set_problem(Topic::Replication, None);
         }
