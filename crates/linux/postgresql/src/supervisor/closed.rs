@@ -1,6 +1,7 @@
 //! A server that takes no connections. A hot standby stays like that until it knows which transactions were running, and
 //! after a crash only a new primary can tell it. Its position then comes from its files, and a signal promotes it.
 
+use super::decisions::{Remedy, choose_remedy};
 use super::{BUSY, IDLE, Supervisor, blocking};
 use crate::config_files::RoleSettings;
 use crate::control::Control;
@@ -100,7 +101,13 @@ impl Supervisor {
     async fn stream_while_closed(&mut self, assignment: &Assignment) -> Result<Duration> {
         let (term, action) = (assignment.instruction.term, &assignment.instruction.action);
         let is_wanted = match action {
-            Action::Follow(_) if self.standby.following == Some(term) => return Ok(IDLE),
+            Action::Follow(_) if self.standby.following == Some(term) => {
+                if self.streaming_error().is_none_or(|error| choose_remedy(&error, assignment) == Remedy::Retry) {
+                    return Ok(IDLE);
+                }
+                self.diagnose_streaming(assignment);
+                false
+            }
             Action::Follow(_) | Action::CatchUp { .. } => self.unnamed_standby(assignment) == self.server().role,
             _ => false,
         };

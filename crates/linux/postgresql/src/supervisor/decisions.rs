@@ -120,15 +120,19 @@ pub(super) enum Join {
     BaseBackup,
 }
 
-/// `has_rewound`: a rewind was already tried in this term.
-pub(super) fn choose_join(
-    assignment: &Assignment,
-    upstream: &Upstream,
-    own: &Wal,
-    has_rewound: bool,
-    may_rebuild: bool,
-) -> Join {
-    match upstream.rejoin(own) {
+/// What has been tried with the present primary.
+#[derive(Clone, Copy, Debug)]
+pub(super) struct Attempts {
+    pub has_rewound: bool,
+    /// The primary has refused to stream a segment, which it has only on another timeline, or not at all.
+    pub lacks_log: bool,
+    pub may_rebuild: bool,
+}
+
+pub(super) fn choose_join(assignment: &Assignment, upstream: &Upstream, own: &Wal, attempts: Attempts) -> Join {
+    let Attempts { has_rewound, lacks_log, may_rebuild } = attempts;
+    let rejoin = upstream.rejoin(own);
+    match if rejoin == Rejoin::Stream && lacks_log { Rejoin::BaseBackup } else { rejoin } {
         Rejoin::Stream => Join::Stream,
         Rejoin::Refuse => Join::Refuse,
         _ if is_in_maintenance(assignment) => Join::WaitForMaintenance,
@@ -139,9 +143,21 @@ pub(super) fn choose_join(
     }
 }
 
-/// After an update of the package, a running server cannot load the new library of its WAL receiver.
-pub(super) fn needs_restart_to_stream(error: &str, assignment: &Assignment) -> bool {
-    error.starts_with("could not load library") && !is_in_maintenance(assignment)
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub(super) enum Remedy {
+    Retry,
+    Restart,
+    BaseBackup,
+}
+
+/// Returns what helps a standby whose WAL receiver has ended with this error.
+pub(super) fn choose_remedy(error: &str, assignment: &Assignment) -> Remedy {
+    match error {
+        // The package was updated under the running server.
+        _ if error.starts_with("could not load library") && !is_in_maintenance(assignment) => Remedy::Restart,
+        _ if error.ends_with("has already been removed") => Remedy::BaseBackup,
+        _ => Remedy::Retry,
+    }
 }
 
 /// Each base backup forces a checkpoint on the primary, so the pauses between failed ones grow.
@@ -250,6 +266,7 @@ mod tests {
     fn replica_joins_in_the_least_destructive_way() {
         for (own, words, join) in [
             (wal(1, 100), "follow maintenance", Join::Stream),
+            (wal(1, 100), "follow refused", Join::BaseBackup),
             (wal(1, 101), "follow", Join::Rewind),
             (wal(1, 101), "follow early", Join::Wait),
             (wal(1, 101), "follow rewound", Join::BaseBackup),
@@ -259,24 +276,27 @@ mod tests {
             (wal(3, 300), "follow", Join::Refuse),
             (Wal { system: 2, ..wal(1, 100) }, "follow", Join::Refuse),
         ] {
-            let [is_early, has_rewound, has_failed] = ["early", "rewound", "failed"].map(|flag| words.contains(flag));
-            assert_eq!(
-                choose_join(&assignment(words), &upstream(!is_early), &own, has_rewound, !has_failed),
-                join,
-                "{words}: {own:?}"
-            );
+            let [is_early, has_rewound, lacks_log, has_failed] =
+                ["early", "rewound", "refused", "failed"].map(|flag| words.contains(flag));
+            let attempts = Attempts { has_rewound, lacks_log, may_rebuild: !has_failed };
+            assert_eq!(choose_join(&assignment(words), &upstream(!is_early), &own, attempts), join, "{words}: {own:?}");
         }
     }
 
     #[test]
-    fn standby_restarts_only_for_a_replaced_library() {
+    fn remedy_depends_on_why_streaming_has_failed() {
         let replaced = "could not load library \"libpqwalreceiver.so\": undefined symbol";
-        for (error, words, restarts) in [
-            (replaced, "follow", true),
-            (replaced, "follow maintenance", false),
-            ("could not connect", "follow", false),
+        for (error, words, remedy) in [
+            (replaced, "follow", Remedy::Restart),
+            (replaced, "follow maintenance", Remedy::Retry),
+            (
+                "ERROR:  requested WAL segment 0000000B0000000000000009 has already been removed",
+                "follow",
+                Remedy::BaseBackup,
+            ),
+            ("could not connect", "follow", Remedy::Retry),
         ] {
-            assert_eq!(needs_restart_to_stream(error, &assignment(words)), restarts, "{error}, {words}");
+            assert_eq!(choose_remedy(error, &assignment(words)), remedy, "{error}, {words}");
         }
     }
 

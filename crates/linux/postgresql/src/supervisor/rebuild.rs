@@ -1,6 +1,6 @@
 //! Creates the data of a replica, or repairs it: `initdb`, `pg_rewind` and `pg_basebackup`.
 
-use super::decisions::{is_given_up, is_in_maintenance, retry_delay};
+use super::decisions::{Attempts, is_given_up, is_in_maintenance, retry_delay};
 use super::{BUSY, IDLE, Supervisor, Topic, blocking};
 use crate::connection::within;
 use crate::data_directory::{DISCARDED, file_names, read_if_present, remove, write, write_durably};
@@ -36,7 +36,9 @@ const READ_LOOSE_FILES: &str = "WITH RECURSIVE files (path, is_directory) AS (
 #[derive(Default)]
 pub(super) struct State {
     /// The term of the latest rewind. If that was not enough, a base backup follows.
-    pub rewound_in: Option<u64>,
+    rewound_in: Option<u64>,
+    /// The term whose primary lacks a segment that this replica needs.
+    pub lacks_log_in: Option<u64>,
     /// The term of a rewind after which the server has yet to become consistent.
     pub pending_rewind: Option<u64>,
     /// The occasion of the last failure, and the time of the next try.
@@ -53,6 +55,15 @@ fn occasion(assignment: &Assignment) -> Occasion {
 }
 
 impl State {
+    pub fn attempts(&self, assignment: &Assignment) -> Attempts {
+        let term = Some(assignment.instruction.term);
+        Attempts {
+            has_rewound: self.rewound_in == term,
+            lacks_log: self.lacks_log_in == term,
+            may_rebuild: self.may_try(assignment),
+        }
+    }
+
     pub fn may_try(&self, assignment: &Assignment) -> bool {
         self.retry.is_none_or(|(failed, due)| failed != occasion(assignment) || Instant::now() >= due)
     }
@@ -151,7 +162,7 @@ impl Supervisor {
             }
             Some(Error::NoRoom) => state.failed_backups += 1,
             Some(_) => {}
-            None => (state.failed_backups, state.has_filled_disk) = (0, false),
+            None => (state.failed_backups, state.has_filled_disk, state.lacks_log_in) = (0, false, None),
         }
         state.retry =
             error.as_ref().map(|_| (occasion(assignment), Instant::now() + retry_delay(state.failed_backups)));

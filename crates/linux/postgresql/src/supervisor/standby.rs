@@ -1,6 +1,6 @@
 //! A server in recovery: detaches it, reads its position, and attaches it to another server.
 
-use super::decisions::{Join, choose_join, is_in_maintenance, needs_restart_to_stream};
+use super::decisions::{Join, Remedy, choose_join, choose_remedy, is_in_maintenance};
 use super::{BUSY, IDLE, Supervisor, Topic};
 use crate::config_files::{RoleSettings, quote, standby_name};
 use crate::connection::{Connection, within};
@@ -161,8 +161,7 @@ impl Supervisor {
         own: &Wal,
     ) -> Result<Option<Duration>> {
         let term = assignment.instruction.term;
-        let (has_rewound, may_rebuild) = (self.rebuild.rewound_in == Some(term), self.rebuild.may_try(assignment));
-        let join = choose_join(assignment, upstream, own, has_rewound, may_rebuild);
+        let join = choose_join(assignment, upstream, own, self.rebuild.attempts(assignment));
         if join != Join::Refuse {
             self.take_over_archiving(own, &upstream.status.wal).await?;
         }
@@ -184,6 +183,19 @@ impl Supervisor {
         problem.into_iter().for_each(|problem| self.set_problem(Topic::Replication, Some(problem.into())));
         self.report_detached(assignment);
         Ok(Some(IDLE))
+    }
+
+    pub(super) fn streaming_error(&self) -> Option<String> {
+        last_error(&self.server.as_ref()?.log(&self.data)).map(String::from)
+    }
+
+    /// Reports why a standby does not stream, and returns what helps.
+    pub(super) fn diagnose_streaming(&mut self, assignment: &Assignment) -> Remedy {
+        let error = self.streaming_error().unwrap_or_else(|| "see its log".into());
+        self.set_problem(Topic::Replication, Some(format!("it cannot stream from the primary: {error}")));
+        let remedy = choose_remedy(&error, assignment);
+        self.rebuild.lacks_log_in = (remedy == Remedy::BaseBackup).then_some(assignment.instruction.term);
+        remedy
     }
 
     pub(super) async fn follow(
@@ -212,11 +224,8 @@ impl Supervisor {
         // Streaming pauses at the end of each old timeline, until replay has reached it.
         let is_replaying = std::mem::replace(&mut self.standby.replayed_lsn, row.lsn(1)?) != row.lsn(1)?;
         if self.standby.has_stalled(!is_streaming && !is_replaying) {
-            let log = self.server.as_ref().map(|server| server.log(&self.data)).unwrap_or_default();
-            let error = last_error(&log).unwrap_or("see its log");
-            self.set_problem(Topic::Replication, Some(format!("it cannot stream from the primary: {error}")));
             self.standby.following = None;
-            if needs_restart_to_stream(error, assignment) {
+            if self.diagnose_streaming(assignment) == Remedy::Restart {
                 return self.stop_server().await.map(|()| BUSY);
             }
         } else if is_streaming {

@@ -125,3 +125,18 @@ fn slots_roles_and_the_database_postgres_are_repaired() {
     it.db.lab.power_off("n1");
     it.eventually("n2", "sql 'drop table t'");
 }
+
+/// The primary has older segments than the one that it lacks, so only the refusal shows the gap.
+#[test]
+#[ignore = "slow: ./check full ignored"]
+fn standby_is_copied_if_the_primary_lacks_one_segment() {
+    let Some(it) = Fixture::with_database(3, "") else { return };
+    it.sh("n1", "quorate group offline DB-replica@n3");
+    let switch = |table: &str| {
+        it.sh("n1", &format!("sql 'create table {table} ()'; sql 'select pg_walfile_name(pg_switch_wal())'"))
+    };
+    let [_, segment, _] = ["a", "b", "c"].map(switch);
+    it.eventually("n1", "sql 'table c' n2");
+    it.sh("n1", &format!("sql checkpoint; rm {DATA}/pg_wal/{segment}; quorate group online DB-replica@n3"));
+    it.eventually("n1", "sql 'table c' n3");
+}
