@@ -156,7 +156,8 @@ impl Supervisor {
         blocking(move || replacement.recover()).await?;
         let state = &mut self.rebuild;
         match &error {
-            Some(Error::Program { program: "pg_basebackup", reason }) => {
+            // Without a connection, the primary has not been made to take a checkpoint.
+            Some(Error::Program { program: "pg_basebackup", reason }) if !reason.starts_with("connection to") => {
                 state.failed_backups += 1;
                 state.has_filled_disk = reason.contains("No space left") || reason.contains("quota exceeded");
             }
@@ -176,6 +177,11 @@ impl Supervisor {
 
     fn source(&self, assignment: &Assignment) -> String {
         self.config.conninfo(&assignment.upstream_hosts, "quorate_rebuild") + " target_session_attrs=primary"
+    }
+
+    /// A long copy should not fail on the short timeout of a standby's connections.
+    fn patient_source(&self, assignment: &Assignment) -> String {
+        self.source(assignment) + " connect_timeout=10"
     }
 
     async fn query_primary(&self, assignment: &Assignment, query: &str) -> Result<String> {
@@ -233,7 +239,7 @@ impl Supervisor {
             has_begun_to_copy.set(true);
             self.set_status(Status::Rewinding { percent });
         };
-        let (target, source) = (self.data.path.to_string_lossy(), self.source(assignment));
+        let (target, source) = (self.data.path.to_string_lossy(), self.patient_source(assignment));
         let arguments = ["--target-pgdata", &target, "--source-server", &source, "--no-ensure-shutdown"];
         let result =
             self.during_term(assignment, self.programs.run_with_progress("pg_rewind", &arguments, report)).await;
@@ -269,7 +275,7 @@ impl Supervisor {
         let staging = blocking(move || replacement.begin(&others)).await?;
         let escaped = |path: &Path| path.to_string_lossy().replace('=', "\\=");
         let mut arguments =
-            vec![format!("--pgdata={}", staging.display()), format!("--dbname={}", self.source(assignment))];
+            vec![format!("--pgdata={}", staging.display()), format!("--dbname={}", self.patient_source(assignment))];
         arguments.extend(
             tablespaces
                 .iter()
