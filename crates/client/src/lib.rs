@@ -46,6 +46,7 @@ pub use nodes::joining::{JoiningMachine, NotConfigured};
 pub use objects::{Cluster, Group, Node, NotificationStream, Resource, properties};
 pub use query::items::{Items, ItemsQuery};
 pub use query::{EventsQuery, ReadResult};
+pub use request::action::merge_changes;
 pub use security::access::{account_name, account_sid};
 pub use security::encryption::CryptContainer;
 pub use security::secret::SecretInfo;

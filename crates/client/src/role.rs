@@ -91,11 +91,8 @@ impl Client {
             self.execute_all(secret_steps).await?;
         }
         let mut disks = Vec::new();
-        for planned in &plan.resources {
-            let is_changed = |it: &&ExistingResource| it.group != group || !planned.properties.is_empty();
-            if let Some(existing) = planned.existing.as_ref().filter(is_changed) {
-                disks.push(self.resource(&existing.id).await?);
-            }
+        for existing in plan.resources.iter().filter_map(|planned| planned.to_change(Some(&group))) {
+            disks.push(self.resource(&existing.id).await?);
         }
         self.execute_with_disks_offline(&disks, steps).await?;
         Ok(CreatedRole { group, groups, superuser_password })

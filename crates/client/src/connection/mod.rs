@@ -8,6 +8,7 @@ pub(crate) mod no_sigpipe;
 
 use crate::Endpoint;
 use crate::query::states::StatePool;
+use crate::request::action::Action;
 use crate::request::plan::Planning;
 use dial::{DialError, dial, unavailable, with_connect_timeout};
 use grpc_error::is_retryable;
@@ -43,6 +44,7 @@ pub struct Client {
     /// Set once a change requested through this client or a clone was executed, or may have been.
     pub(crate) changed: Arc<AtomicBool>,
     pub(crate) planning: Planning,
+    pub(crate) action: Option<Arc<Action>>,
 }
 
 struct Connection {
@@ -86,6 +88,7 @@ impl Client {
             reason: None,
             changed: Arc::default(),
             planning: Planning::default(),
+            action: None,
         })
     }
 

@@ -2,7 +2,7 @@
 
 use crate::Client;
 use crate::query::unexpected;
-use crate::request::{decode_failed, new_request_id};
+use crate::request::decode_failed;
 use api::keys;
 use model::hive::HiveBuilder;
 use model::{Hive, Refusal, RequestId, WallTime, Win32Code};
@@ -76,7 +76,7 @@ impl Client {
     /// `seen` is the number of the latest change that the caller knew when it built the steps; if there is a later one,
     /// the call fails with ERROR_REVISION_MISMATCH. If a step is refused, [`Refusal::push_step`] gives its number.
     pub async fn execute_together(&self, steps: Vec<Command>, seen: Option<u64>) -> Result<DoneTogether, Refusal> {
-        let request = new_request_id();
+        let request = self.next_request_id();
         let reply = self.execute_as(request, &Command::Transaction(Transaction { steps, seen })).await?;
         Ok(DoneTogether { reply, change: self.change_of(request, seen.unwrap_or_default()).await })
     }

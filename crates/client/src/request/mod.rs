@@ -1,6 +1,7 @@
 //! Executes commands. Each gets a fresh request id that is reused for retries, so that the cluster executes it at most
 //! once.
 
+pub(crate) mod action;
 pub(crate) mod outcome;
 pub(crate) mod plan;
 mod transaction;
@@ -20,7 +21,7 @@ impl Client {
     /// Executes a command. [`Reply::Pending`] means that it was accepted and is still in progress. ERROR_TIMEOUT means
     /// that the outcome is unknown; any other refusal means that the command was not executed.
     pub async fn execute(&self, command: &Command) -> Result<Reply, Refusal> {
-        self.execute_as(new_request_id(), command).await
+        self.execute_as(self.next_request_id(), command).await
     }
 
     /// Executes a command under a request id chosen by the caller. If the same id is sent again within three minutes,

@@ -33,6 +33,9 @@ pub fn revert_change(
 ) -> Result<Hive, Refusal> {
     let Some(at) = changes.iter().position(|change| change.number == number) else {
         let message = match (changes.first(), changes.last()) {
+            (Some(first), Some(last)) if (first.number..last.number).contains(&number) => {
+                format!("Change {number} is only a step of a command, and has no entry of its own in the history")
+            }
             (Some(first), Some(last)) => {
                 format!(
                     "There is no change {number}: the history has the changes from {} to {}",

@@ -78,6 +78,13 @@ pub struct ExistingResource {
     pub group: String,
 }
 
+impl PlannedResource {
+    /// Returns the resource if it exists already, and joining this group changes it. `None` stands for a new group.
+    pub fn to_change(&self, group: Option<&str>) -> Option<&ExistingResource> {
+        self.existing.as_ref().filter(|it| group != Some(&it.group) || !self.properties.is_empty())
+    }
+}
+
 impl ExistingResource {
     pub fn new(id: String, name: String, group: String) -> ExistingResource {
         ExistingResource { id, name, group }

@@ -22,7 +22,7 @@ use config_file::{
 use model::GroupState;
 use model::{Hive, NodeId, fold};
 use os::Durability::Durable;
-use proto::command::types::{ResourceCommand, Transaction};
+use proto::command::types::{ClusterCommand, ResourceCommand, Transaction};
 use resource_schema::ocf::AgentName;
 use std::collections::BTreeMap;
 use std::path::{Path, PathBuf};
@@ -80,7 +80,7 @@ pub(super) async fn diff(session: &Session<'_>, args: Diff) -> Result<Outcome, F
 
 pub(super) async fn history(session: &Session<'_>, args: History) -> Result<Outcome, Failure> {
     let limit = if args.name.is_some() { 0 } else { args.limit };
-    let changes = session.client.changes(0, limit).await?;
+    let changes = session.client.history(limit).await?;
     let current = session.client.configuration().await?;
     let names = session.client.account_names().await?;
     let mut describer = DiffFormatter::new(&current);
@@ -121,7 +121,7 @@ pub(super) async fn revert(session: &Session<'_>, args: Revert) -> Result<Outcom
 
 /// Returns the number of the last change that `history` shows.
 async fn latest_change(session: &Session<'_>) -> Result<Option<u64>, Failure> {
-    let changes = session.client.changes(0, 0).await?;
+    let changes = session.client.history(0).await?;
     let current = session.client.configuration().await?;
     let mut describer = DiffFormatter::new(&current);
     changes.iter().for_each(|change| describer.add_names(&change.objects));
@@ -168,9 +168,10 @@ impl Source {
 
     async fn plan(&self, session: &Session<'_>) -> Result<ApplyPlan, Failure> {
         // Read before the configuration, so that no change in between is missed.
-        let changes: Vec<Change> = match self {
-            Source::File { .. } => session.client.changes(0, 1).await?,
-            Source::Change(_) => session.client.changes(0, 0).await?,
+        let base_change = session.client.changes(0, 1).await?.last().map_or(0, |change| change.number);
+        let changes = match self {
+            Source::File { .. } => Vec::new(),
+            Source::Change(_) => session.client.history(0).await?,
         };
         let current = session.client.configuration().await?;
         let owner = NodeId(session.client.status().await?.node_id);
@@ -184,7 +185,7 @@ impl Source {
             changes: with_group_states(describer.describe(&objects), &group_states),
             group_states,
             steps: plan_steps(&current, &target, owner, &mut new_id),
-            base_change: changes.last().map_or(0, |change| change.number),
+            base_change,
             positions,
             unpruned,
         })
@@ -230,6 +231,10 @@ impl Source {
             && plan.changes.iter().filter(|it| it.kind == "group").count() == 1
         {
             refusal.next = shell::quorate(&["role", "delete", &group.name, "--force"]);
+        }
+        // A witness is replaced in several steps, and has to be online for that.
+        if plan.steps.iter().any(|it| matches!(it.command, Command::Cluster(ClusterCommand::SetWitness { .. }))) {
+            refusal.next = "quorate quorum set --help".into();
         }
         if let Source::File { name, .. } = self
             && INVALID_FILE_CODES.contains(&refusal.code)

@@ -18,8 +18,8 @@ use crate::output::Output;
 use crate::render;
 use crate::shell;
 use crate::view::{ChangedObjectView, LossView, PlanView};
-use client::{Client, Fate};
-use config_file::{DiffFormatter, ObjectDiff};
+use client::{Client, merge_changes};
+use config_file::DiffFormatter;
 use model::Win32Code;
 use model::flags::DrainFlags;
 use std::cell::RefCell;
@@ -51,7 +51,7 @@ impl<'a> Planner<'a> {
     }
 
     pub(super) fn client(&self) -> Client {
-        let client = self.actual.clone();
+        let client = self.actual.clone().with_new_action();
         if let Some(event) = self.user_options.only_at {
             client.only_at_event(event);
         }
@@ -91,32 +91,11 @@ async fn planned_changes(client: &Client, actual: &Client) -> Result<Vec<Changed
     let mut changes = client.changes(latest, 0).await?;
     // A change that somebody has really made in the meantime has a request.
     changes.retain(|change| change.request.is_none());
-    if changes.is_empty() {
-        return Ok(Vec::new());
-    }
+    let Some(change) = merge_changes(&changes) else { return Ok(Vec::new()) };
     let configuration = client.configuration().await?;
-    let (mut formatter, mut objects) = (DiffFormatter::new(&configuration), Vec::<ObjectDiff>::new());
-    changes.iter().for_each(|change| formatter.add_names(&change.objects));
-    for change in &changes {
-        let earlier = objects.len();
-        for object in formatter.describe(&change.objects) {
-            let is_same = |known: &&mut ObjectDiff| (known.kind, &known.name) == (object.kind, &object.name);
-            match objects[..earlier].iter_mut().find(is_same).filter(|_| object.fate == Fate::Changed) {
-                Some(known) => merge_values(known, object),
-                None => objects.push(object),
-            }
-        }
-    }
-    Ok(objects.iter().map(ChangedObjectView::from).collect())
-}
-
-fn merge_values(earlier: &mut ObjectDiff, later: ObjectDiff) {
-    for value in later.values {
-        match earlier.values.iter_mut().find(|known| known.name == value.name) {
-            Some(known) => known.after = value.after,
-            None => earlier.values.push(value),
-        }
-    }
+    let mut formatter = DiffFormatter::new(&configuration);
+    formatter.add_names(&change.objects);
+    Ok(formatter.describe(&change.objects).iter().map(ChangedObjectView::from).collect())
 }
 
 /// Returns the original command line, changed to execute the plan.

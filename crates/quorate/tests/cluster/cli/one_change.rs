@@ -63,6 +63,26 @@ fn killed_change_of_the_witness_is_completed() {
 }
 
 #[test]
+fn command_that_waits_between_its_changes_has_one_entry() {
+    let dir = tempfile::tempdir().unwrap();
+    let services = bootstrap(dir.path(), 2);
+    let sh = Shell(&services);
+    let entries = |limit: u32| sh.json(&format!("quorate history --limit {limit}")).as_array().unwrap().clone();
+    let before = entries(0).len();
+    for (count, name) in [(1, "first"), (2, "second")] {
+        let command = format!("quorate quorum set --file-share {}", dir.path().join(name).display());
+        sh.fails(&command, "cannot be the witness");
+        std::fs::create_dir(dir.path().join(name)).unwrap();
+        sh.ok(&command);
+        assert_eq!(entries(0).len(), before + count);
+        assert_eq!(entries(1), entries(0)[before + count - 1..]);
+    }
+    sh.fails("quorate revert last", "quorate quorum set");
+    sh.ok("quorate quorum set --none");
+    assert_eq!(entries(0).len(), before + 3);
+}
+
+#[test]
 fn backup_is_restored_twice() {
     let dir = tempfile::tempdir().unwrap();
     let services = bootstrap(dir.path(), 1);

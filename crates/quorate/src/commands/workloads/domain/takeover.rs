@@ -145,14 +145,9 @@ impl Takeover<'_> {
     async fn create(&mut self) -> Result<String, Failure> {
         let client = &self.session.client;
         let mut changed_disks = Vec::new();
-        for planned in &self.plan.resources {
-            let is_changed = |disk: &&ExistingResource| {
-                self.plan.existing_group.as_ref() != Some(&disk.group) || !planned.properties.is_empty()
-            };
-            if let Some(disk) = planned.existing.as_ref().filter(is_changed) {
-                let mounts = list(self.session, &disk.id, MOUNT_POINTS).await?;
-                changed_disks.push(Step::ChangedDisk(Box::new(client.resource(&disk.id).await?), mounts));
-            }
+        for disk in self.plan.resources.iter().filter_map(|it| it.to_change(self.plan.existing_group.as_deref())) {
+            let mounts = list(self.session, &disk.id, MOUNT_POINTS).await?;
+            changed_disks.push(Step::ChangedDisk(Box::new(client.resource(&disk.id).await?), mounts));
         }
         let group = client.create_planned_role(&self.plan).await?.group;
         self.done.extend(self.plan.existing_group.is_none().then(|| Step::CreatedGroup(group.clone())));
