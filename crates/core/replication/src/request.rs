@@ -52,6 +52,8 @@ pub struct Context {
     pub abandoned_timelines: Vec<u32>,
     /// With 0, there is no limit.
     pub replay_lag_max_ms: u32,
+    /// The port of the replica to stream from, if it has reported one.
+    pub upstream_port: Option<u16>,
 }
 
 impl Assignment {

@@ -7,6 +7,7 @@ use crate::server::Mode;
 use crate::slots::slot_name;
 use base64::prelude::{BASE64_STANDARD, Engine};
 use replication::Node;
+use replication::request::Assignment;
 use replication::streaming::Quorum;
 use resource_schema::types::postgresql::parse_setting;
 use std::path::{Path, PathBuf};
@@ -128,13 +129,13 @@ impl Config {
 
     /// Channel binding authenticates the server by the password, so any certificate will do.
     /// libpq verifies the certificate whenever `sslrootcert` exists, so that is a path that cannot exist.
-    pub(crate) fn conninfo(&self, hosts: &[String], application: &str) -> String {
+    pub(crate) fn conninfo(&self, assignment: &Assignment, application: &str) -> String {
         format!(
             "host={} port={} user={REPLICATION_USER} dbname=postgres passfile={} application_name={application} sslmode=require \
              sslrootcert=/dev/null/none channel_binding=require gssencmode=disable connect_timeout=2 keepalives_idle=5 \
              keepalives_interval=1",
-            quote(&hosts.join(",")),
-            self.port,
+            quote(&assignment.upstream_hosts.join(",")),
+            assignment.context.as_ref().and_then(|context| context.upstream_port).unwrap_or(self.port),
             quote(&self.local_file("pgpass")),
         )
     }

@@ -47,6 +47,19 @@ pub(crate) fn last_working(entries: &[Entry], at_start: &[Entry], unproven: &[St
     [text(&[Origin::Administrator, Origin::Property]), text(&[Origin::AlterSystem])]
 }
 
+/// Returns whether the file of ALTER SYSTEM has a line that is not in the last one that worked, whatever their quoting.
+pub(crate) fn has_untried_settings(altered: &str, working: &str) -> bool {
+    let normalize = |line: &str| {
+        let (name, value) = line.split_once('=').unwrap_or((line, ""));
+        let value = value.trim();
+        let unquoted = value.strip_prefix('\'').and_then(|rest| rest.strip_suffix('\'')).unwrap_or(value);
+        (name.trim().to_lowercase(), unquoted.replace("\\'", "''"))
+    };
+    let working = Vec::from_iter(working.lines().map(normalize));
+    let settings = altered.lines().map(str::trim).filter(|line| !line.is_empty() && !line.starts_with('#'));
+    settings.map(normalize).any(|setting| !working.contains(&setting))
+}
+
 pub(crate) fn certificate_files(entries: &[Entry]) -> impl Iterator<Item = &str> {
     let is_file =
         |entry: &&Entry| entry.name.starts_with("ssl_") && entry.name.ends_with("_file") && !entry.value.is_empty();
@@ -111,6 +124,20 @@ mod tests {
             last_working(&now, &at_start, &["shared_buffers".into(), "shared_preload_libraries".into()]);
         assert_eq!(main, "shared_buffers = '1GB'\nwork_mem = '3MB'\n");
         assert_eq!(altered, "archive_command = 'echo \\'a\\''\n");
+    }
+
+    #[test]
+    fn file_of_alter_system_is_suspect_only_for_new_lines() {
+        let working = lines([("archive_command", r"echo 'a' \b"), ("datestyle", "iso"), ("work_mem", "3MB")]);
+        for (altered, is_suspect) in [
+            ("# Do not edit\nwork_mem = '3MB'\nDateStyle = 'iso'\narchive_command = 'echo ''a'' \\\\b'\n", false),
+            ("\nwork_mem=3MB\n", false),
+            ("work_mem = '4MB'\n", true),
+            ("work_mem = '3MB\n", true),
+            ("garbage\n", true),
+        ] {
+            assert_eq!(has_untried_settings(altered, &working), is_suspect, "{altered}");
+        }
     }
 
     #[test]

@@ -9,6 +9,7 @@ use crate::programs::Programs;
 use crate::server_log::{self, Lines};
 use crate::wal_files::WalFiles;
 use rustix::process::{Pid, Signal, kill_process};
+use std::process::ExitStatus;
 use std::rc::Rc;
 use std::time::{Duration, Instant};
 use tokio::process::Child;
@@ -16,7 +17,7 @@ use tokio::sync::watch;
 use tokio::time::{sleep, timeout};
 
 /// Time for a clean shutdown, after which the server is made to exit at once.
-const SHUTDOWN_TIMEOUT: Duration = Duration::from_secs(60);
+pub(crate) const SHUTDOWN_TIMEOUT: Duration = Duration::from_secs(60);
 const SHUTDOWN_POLL_INTERVAL: Duration = Duration::from_millis(200);
 /// Time after the shutdown checkpoint for the standbys and the archive to get the rest of the log.
 const HANDOVER_TIMEOUT: Duration = Duration::from_secs(1);
@@ -143,8 +144,8 @@ impl Server {
         lines
     }
 
-    pub async fn exited(&mut self) -> String {
-        self.process.wait().await.map_or_else(|error| error.to_string(), |status| status.to_string())
+    pub async fn exited(&mut self) -> std::io::Result<ExitStatus> {
+        self.process.wait().await
     }
 
     /// Returns the log of a server that has exited. Its other processes may keep the pipe open.
@@ -157,7 +158,7 @@ impl Server {
 
     /// A fast shutdown ends waiting commits without acknowledging them, and sends the standbys the rest of the log. It
     /// would also wait for the whole backlog of the archive, which the supervisor can take over.
-    pub async fn stop(mut self, data: &DataDirectory, programs: &Programs) -> Result<()> {
+    pub async fn stop(mut self, data: &DataDirectory, programs: &Programs, checkpoint_timeout: Duration) -> Result<()> {
         self.signal(Signal::INT);
         let has_checkpointed = async {
             sleep(SHUTDOWN_POLL_INTERVAL).await;
@@ -169,7 +170,7 @@ impl Server {
         };
         tokio::select! {
             _ = self.process.wait() => return Ok(()),
-            _ = within(SHUTDOWN_TIMEOUT, has_checkpointed) => {}
+            _ = within(checkpoint_timeout + HANDOVER_TIMEOUT, has_checkpointed) => {}
         }
         self.signal(Signal::QUIT);
         within(SHUTDOWN_TIMEOUT, async { Ok(self.process.wait().await) }).await.map(drop)

@@ -36,6 +36,8 @@ pub struct Details {
     pub configuration: BTreeMap<String, u32>,
     /// The mount points of the data, the log and the tablespaces.
     pub mount_points: BTreeSet<String>,
+    /// The port of this attempt. The replicas differ in it while they are restarted for a new one.
+    pub port: Option<u16>,
 }
 
 #[derive(Clone, PartialEq, Eq, Default, Debug, Serialize, Deserialize)]

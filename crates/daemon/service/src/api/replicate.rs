@@ -105,6 +105,7 @@ fn assignment(state: &State, copy: ResourceId, attempt: u64) -> Result<Assignmen
     };
     let instruction = record.instruction(node.0);
     let replica = record.replicas.get(&node.0).cloned().unwrap_or_default();
+    let upstream = instruction.action.upstream();
     Ok(Assignment {
         context: Some(Context {
             is_in_maintenance: state.is_replica_in_maintenance(copy),
@@ -113,12 +114,9 @@ fn assignment(state: &State, copy: ResourceId, attempt: u64) -> Result<Assignmen
             mount_points: replica.mount_points,
             abandoned_timelines: record.abandoned_timelines.clone(),
             replay_lag_max_ms: start.dword(REPLAY_LAG_MAX, 0),
+            upstream_port: upstream.and_then(|upstream| record.replicas.get(&upstream)?.report.details.port),
         }),
-        upstream_hosts: instruction
-            .action
-            .upstream()
-            .map(|upstream| hosts(state, node, NodeId(upstream)))
-            .unwrap_or_default(),
+        upstream_hosts: upstream.map(|upstream| hosts(state, node, NodeId(upstream))).unwrap_or_default(),
         instruction,
         settings: start.list(SETTINGS).to_vec(),
         client_authentication: start.list(CLIENT_AUTHENTICATION).to_vec(),

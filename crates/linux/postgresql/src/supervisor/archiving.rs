@@ -11,9 +11,10 @@ use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, Ordering};
 use std::time::{Duration, Instant};
 use tokio::task::JoinHandle;
-use tokio::time::timeout;
+use tokio::time::{sleep, timeout};
 
 const RETRY_INTERVAL: Duration = Duration::from_secs(5);
+const HISTORY_ATTEMPTS: u32 = 6;
 /// A rewind waits this long for the archive, and then copies what is left of the backlog.
 const REWIND_TIMEOUT: Duration = Duration::from_secs(5);
 
@@ -117,21 +118,25 @@ impl Supervisor {
             && !row.text(1).is_empty()
             && self.archiving.completed.replace(timeline) != Some(timeline)
         {
-            self.archive_abandoned_histories(assignment, row.text(1).into());
+            self.archive_abandoned_histories(assignment, row.text(1));
         }
         Ok(())
     }
 
     /// A recovery looks for the latest timeline only up to the first number that has no history in the archive.
-    fn archive_abandoned_histories(&self, assignment: &Assignment, template: String) {
+    fn archive_abandoned_histories(&self, assignment: &Assignment, template: &str) {
         let timelines = assignment.context.iter().flat_map(|context| &context.abandoned_timelines);
         let paths = Vec::from_iter(timelines.map(|it| self.wal_files.history_path(*it)).filter(|path| path.exists()));
-        let data = self.data.path.clone();
-        tokio::spawn(async move {
-            for path in paths {
-                // The archive works, so an error means that it already has the file.
-                drop(archive::push(&template, &data, &path).await);
-            }
-        });
+        for path in paths {
+            let (template, data) = (template.to_owned(), self.data.path.clone());
+            tokio::spawn(async move {
+                // Some commands refuse a file that the archive already has, so the attempts have to end.
+                for attempt in 1..=HISTORY_ATTEMPTS {
+                    let Err(error) = archive::push(&template, &data, &path).await else { break };
+                    eprintln!("attempt {attempt} of {HISTORY_ATTEMPTS} to archive {}: {error}", path.display());
+                    sleep(RETRY_INTERVAL * attempt).await;
+                }
+            });
+        }
     }
 }

@@ -127,9 +127,8 @@ impl Supervisor {
 
     async fn attach_closed(&mut self, role: RoleSettings) -> Result<()> {
         (self.standby.detached, self.standby.waiting_since) = (None, None);
-        self.config.write_main_file(&role, self.settings.variant)?;
-        (self.server().role, self.server().variant) = (role, self.settings.variant);
-        self.server().reload().await
+        (self.server().role, self.server().variant) = (role.clone(), self.settings.variant);
+        self.load(&role).await
     }
 
     fn is_in_backup(&self, control: &Control) -> bool {

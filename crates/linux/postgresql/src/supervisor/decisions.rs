@@ -1,10 +1,14 @@
 //! What the supervisor does next. These functions only look at their arguments.
 
-use crate::server::Mode;
+use crate::server::{Mode, SHUTDOWN_TIMEOUT};
 use replication::request::{Assignment, Context};
 use replication::streaming::{Action, Rejoin, Upstream, Wal};
+use rustix::process::Signal;
+use std::os::unix::process::ExitStatusExt;
+use std::process::ExitStatus;
 use std::time::Duration;
 
+const SWITCHOVER_CHECKPOINT_TIMEOUT: Duration = Duration::from_secs(5);
 const RETRY_DELAY: Duration = Duration::from_secs(3);
 const RETRY_DELAY_MAX: Duration = Duration::from_secs(120);
 
@@ -160,6 +164,19 @@ pub(super) fn choose_remedy(error: &str, assignment: &Assignment) -> Remedy {
     }
 }
 
+/// Returns how long a server that stops may take for its checkpoint. Commits wait meanwhile, so where a successor does
+/// not need the old primary, a crash recovery of that one is the smaller evil.
+pub(super) fn checkpoint_timeout(has_spare_standby: bool) -> Duration {
+    if has_spare_standby { SWITCHOVER_CHECKPOINT_TIMEOUT } else { SHUTDOWN_TIMEOUT }
+}
+
+/// Returns false for a server that was stopped or killed from outside, as a whole or in one of its processes.
+pub(super) fn may_be_configuration_error(status: ExitStatus, cause: Option<&str>) -> bool {
+    let is_killed = status.signal() == Some(Signal::KILL.as_raw())
+        || cause.is_some_and(|cause| cause.contains("was terminated by signal 9"));
+    !status.success() && !is_killed
+}
+
 /// Each base backup forces a checkpoint on the primary, so the pauses between failed ones grow.
 pub(super) fn retry_delay(failed_backups: u32) -> Duration {
     (RETRY_DELAY * (1 << failed_backups.saturating_sub(1).min(16))).min(RETRY_DELAY_MAX)
@@ -297,6 +314,21 @@ mod tests {
             ("could not connect", "follow", Remedy::Retry),
         ] {
             assert_eq!(choose_remedy(error, &assignment(words)), remedy, "{error}, {words}");
+        }
+    }
+
+    #[test]
+    fn kill_is_not_blamed_on_the_configuration() {
+        for (wait_status, cause, is_suspect) in [
+            (1 << 8, Some("could not access file \"misspelt\""), true),
+            (1 << 8, None, true),
+            (11, None, true),
+            (9, None, false),
+            (0, None, false),
+            (1 << 8, Some("startup process (PID 4) was terminated by signal 9: Killed"), false),
+        ] {
+            let status = ExitStatus::from_raw(wait_status);
+            assert_eq!(may_be_configuration_error(status, cause), is_suspect, "{status}, {cause:?}");
         }
     }
 

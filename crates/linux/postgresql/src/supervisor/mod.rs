@@ -154,7 +154,7 @@ impl Supervisor {
                 }
             };
             tokio::select! {
-                Some(status) = async { Some(self.server.as_mut()?.exited().await) } => self.recover_from_exit(&status).await?,
+                Some(status) = async { Some(self.server.as_mut()?.exited().await) } => self.recover_from_exit(status).await?,
                 Ok(()) = self.assignments.changed() => {}
                 () = sleep(pause) => {}
             }
@@ -180,9 +180,9 @@ impl Supervisor {
     fn situation(&self, assignment: &Assignment) -> Situation {
         let process = match (&self.server, self.unmanaged_since) {
             (Some(server), _) => Process::Running(server.mode),
-            // The administrator may be replacing the directory.
+            // A lock file that cannot be read may be that of a running server.
             (None, Some(term)) => {
-                Process::Unmanaged { term, is_running: self.data.running_server().is_ok_and(|it| it.is_some()) }
+                Process::Unmanaged { term, is_running: !matches!(self.data.running_server(), Ok(None)) }
             }
             (None, None) => Process::Absent,
         };
@@ -273,7 +273,8 @@ impl Supervisor {
 
     async fn stop_server(&mut self) -> Result<()> {
         if let Some(server) = self.server.take() {
-            server.stop(&self.data, &self.programs).await?;
+            let timeout = decisions::checkpoint_timeout(self.primary.as_ref().is_some_and(|it| it.has_spare_standby));
+            server.stop(&self.data, &self.programs, timeout).await?;
         }
         if self.unmanaged_since.take().is_some() {
             server::stop_foreign(&self.data).await?;

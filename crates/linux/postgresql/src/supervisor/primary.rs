@@ -30,6 +30,8 @@ const REWIND_FUNCTIONS: [&str; 4] = [
 
 pub(super) struct State {
     pub term: u64,
+    /// More standbys stream than commits need, so a successor can do without this server.
+    pub has_spare_standby: bool,
     system: u64,
     is_requested: bool,
     promoted: Instant,
@@ -211,6 +213,7 @@ impl State {
         let last_streamed = quorum.standbys.iter().map(|node| (*node, promoted)).collect();
         State {
             term,
+            has_spare_standby: false,
             system,
             is_requested: false,
             promoted,
@@ -249,6 +252,7 @@ impl State {
         {
             status.confirmed_quorum = Some(quorum.id);
         }
+        self.has_spare_standby = standbys.len() > quorum.required.max(1);
         self.last_streamed.extend(standbys.keys().map(|node| (*node, Instant::now())));
         self.last_streamed.retain(|node, at| leadership.eligible.contains(node) && at.elapsed() < STANDBY_GRACE);
         status.standbys = self.last_streamed.keys().copied().collect();

@@ -176,7 +176,7 @@ impl Supervisor {
     }
 
     fn source(&self, assignment: &Assignment) -> String {
-        self.config.conninfo(&assignment.upstream_hosts, "quorate_rebuild") + " target_session_attrs=primary"
+        self.config.conninfo(assignment, "quorate_rebuild") + " target_session_attrs=primary"
     }
 
     /// A long copy should not fail on the short timeout of a standby's connections.

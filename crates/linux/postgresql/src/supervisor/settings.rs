@@ -29,8 +29,14 @@ pub(super) struct State {
     valid: Option<Vec<Entry>>,
     /// A start has failed with files that are valid as far as a check can tell.
     has_start_failed: bool,
-    /// This start has set the file of ALTER SYSTEM aside, and has yet to show that this helps.
-    has_rejected: bool,
+    /// The file of ALTER SYSTEM was set aside, and it is not known yet whether that helps.
+    rejection: Option<Rejection>,
+}
+
+/// The texts that two files had before.
+struct Rejection {
+    altered: String,
+    rejected: String,
 }
 
 /// Returns the message of `postgres -C` without the prefix of its log.
@@ -60,19 +66,24 @@ impl Supervisor {
             self.install_client_rules(connection, &rules).await?;
         }
         loop {
-            self.config.write_main_file(&role, self.settings.variant)?;
-            self.server().reload().await?;
+            self.load(&role).await?;
             if self.is_in_effect(connection, &role).await? {
                 break;
             }
             // A reload ignores all files if one of them has an error.
             if self.configured_value("port", "postgresql.conf").await.is_ok() || !self.fall_back()? {
+                self.undo_rejection()?;
                 return Err(Error::NotReloaded);
             }
         }
-        self.server().variant = self.settings.variant;
+        (self.server().variant, self.settings.rejection) = (self.settings.variant, None);
         (self.server().role, self.server().client_rules) = (role, rules);
         Ok(())
+    }
+
+    pub(super) async fn load(&mut self, role: &RoleSettings) -> Result<()> {
+        self.config.write_main_file(role, self.settings.variant)?;
+        self.server().reload().await
     }
 
     async fn is_in_effect(&self, connection: &Connection, role: &RoleSettings) -> Result<bool> {
@@ -90,7 +101,7 @@ impl Supervisor {
             return Ok(false);
         }
         let text = settings_text(&assignment.settings);
-        let error = self.check_candidate(&text).await.err();
+        let error = self.candidate_value("port", &text).await.err();
         if error.is_none() {
             write_durably(&self.config.local_directory().join(SETTINGS_FILE), &text)?;
         }
@@ -102,9 +113,10 @@ impl Supervisor {
         Ok(true)
     }
 
-    async fn check_candidate(&self, text: &str) -> Result<()> {
+    /// Returns the value that a setting would have with this main file, or the error in it.
+    async fn candidate_value(&self, name: &str, text: &str) -> Result<String> {
         write(&self.config.local_directory().join(CANDIDATE_FILE), text)?;
-        self.configured_value("port", CANDIDATE_FILE).await.map(drop)
+        self.configured_value(name, CANDIDATE_FILE).await
     }
 
     pub(super) async fn configured_value(&self, name: &str, local_file: &str) -> Result<String> {
@@ -112,11 +124,14 @@ impl Supervisor {
     }
 
     /// Returns `synchronous_commit` for a start. It is on the command line, where nothing can weaken it.
-    pub(super) async fn choose_commit_level(&mut self) -> &'static str {
-        // With an error in the files, the start fails and says why.
-        let configured = self.configured_value("synchronous_commit", "postgresql.conf").await.unwrap_or_default();
+    pub(super) async fn choose_commit_level(&mut self) -> Result<&'static str> {
+        let configured = match self.configured_value("synchronous_commit", "postgresql.conf").await {
+            // With an error in the files, the start fails and says why. Otherwise a pending restart is reported.
+            Err(Error::Program { .. }) => String::new(),
+            result => result?,
+        };
         (self.settings.commit_level, self.settings.at_start) = (file_settings::safe_commit_level(&configured), None);
-        self.settings.commit_level
+        Ok(self.settings.commit_level)
     }
 
     async fn install_client_rules(&mut self, connection: &Connection, rules: &str) -> Result<()> {
@@ -152,10 +167,13 @@ impl Supervisor {
         }
         let path = self.data.path.join(ALTER_SYSTEM_FILE);
         let (altered, working) = (read_if_present(&path)?, read_if_present(&local.join(LAST_WORKING_ALTERED_FILE))?);
-        if altered == working || altered.lines().all(|line| line.starts_with('#')) {
+        if !file_settings::has_untried_settings(&altered, &working) {
             return Ok(false);
         }
-        write_durably(&local.join(REJECTED_FILE), &altered)?;
+        // Nobody may have corrected what was set aside earlier.
+        let rejected = read_if_present(&local.join(REJECTED_FILE))?;
+        write_durably(&local.join(REJECTED_FILE), &format!("{rejected}{}\n", altered.trim_end()))?;
+        self.settings.rejection = Some(Rejection { altered, rejected });
         write_durably(&path, &working).map(|()| true)
     }
 
@@ -163,7 +181,6 @@ impl Supervisor {
     pub(super) fn fall_back_after_start(&mut self, cause: &str) -> Result<bool> {
         let is_first = !self.settings.variant.is_last_working;
         let may_retry = self.fall_back()?;
-        self.settings.has_rejected |= may_retry && !is_first;
         if may_retry && is_first {
             (self.settings.has_start_failed, self.settings.valid) = (true, None);
             let problem = format!("it has started with the last configuration that worked, because of: {cause}");
@@ -176,12 +193,14 @@ impl Supervisor {
     pub(super) fn undo_fall_back(&mut self) -> Result<()> {
         (self.settings.variant.is_last_working, self.settings.has_start_failed) = (false, false);
         self.set_problem(Topic::Configuration, None);
-        if !std::mem::take(&mut self.settings.has_rejected) {
-            return Ok(());
-        }
-        let rejected = self.config.local_directory().join(REJECTED_FILE);
-        write_durably(&self.data.path.join(ALTER_SYSTEM_FILE), &read_if_present(&rejected)?)?;
-        remove(&rejected)
+        self.undo_rejection()
+    }
+
+    fn undo_rejection(&mut self) -> Result<()> {
+        let Some(Rejection { altered, rejected }) = self.settings.rejection.take() else { return Ok(()) };
+        write_durably(&self.data.path.join(ALTER_SYSTEM_FILE), &altered)?;
+        let path = self.config.local_directory().join(REJECTED_FILE);
+        if rejected.is_empty() { remove(&path) } else { write_durably(&path, &rejected) }
     }
 
     async fn read_entries(&self, connection: &Connection) -> Result<Vec<Entry>> {
@@ -208,7 +227,7 @@ impl Supervisor {
         if self.settings.at_start.is_none() {
             let is_logical = connection.row("SHOW wal_level").await?.text(0) == "logical";
             self.settings.variant.synchronizes_slots = is_logical && self.version >= SLOT_SYNCHRONIZATION_VERSION;
-            (self.settings.at_start, self.settings.has_rejected) = (Some(self.read_entries(connection).await?), false);
+            (self.settings.at_start, self.settings.rejection) = (Some(self.read_entries(connection).await?), None);
             self.settings.valid = None;
         }
         Ok(())
@@ -240,8 +259,12 @@ impl Supervisor {
             if std::mem::take(&mut self.settings.variant.is_last_working) {
                 return Ok(());
             }
-            // After a failed start, the first valid files are still those that have failed.
-            if !std::mem::take(&mut self.settings.has_start_failed) {
+            // After a failed start, the first valid files are still those that have failed. If the server runs with the
+            // same settings now, they were not the cause.
+            let at_start = self.settings.at_start.as_deref().unwrap_or_default();
+            let is_same = file_settings::last_working(&entries, &entries, &[])
+                == file_settings::last_working(at_start, at_start, &[]);
+            if !std::mem::take(&mut self.settings.has_start_failed) || is_same {
                 self.set_problem(Topic::Configuration, None);
             }
             self.accept_entries(connection, &entries).await?;
@@ -254,8 +277,7 @@ impl Supervisor {
 
     /// A library for sessions is loaded only when one begins.
     async fn check_files(&mut self) -> Result<()> {
-        write(&self.config.local_directory().join(CANDIDATE_FILE), &self.config.includes())?;
-        let libraries = self.configured_value("session_preload_libraries", CANDIDATE_FILE).await?;
+        let libraries = self.candidate_value("session_preload_libraries", &self.config.includes()).await?;
         match self.server().endpoint.try_session(Some(&libraries)).await {
             Err(error) if error.has_code(&[SqlState::UNDEFINED_FILE]) => Err(error),
             // `check_sessions` reports the other errors.
@@ -265,13 +287,23 @@ impl Supervisor {
 
     /// Reports a server that admits nobody, and goes back from a library that cannot be loaded.
     pub(super) async fn check_sessions(&mut self) -> Result<()> {
-        let error = self.server().endpoint.try_session(None).await.err();
-        if error.as_ref().is_some_and(|error| error.has_code(&[SqlState::UNDEFINED_FILE])) && self.fall_back()? {
-            let (role, variant) = (self.server().role.clone(), self.settings.variant);
-            self.config.write_main_file(&role, variant)?;
-            return self.server().reload().await;
+        let describe = |error: &Error| format!("it refuses new sessions: {error}");
+        let (mut error, role) = (self.server().endpoint.try_session(None).await.err(), self.server().role.clone());
+        // Going back has not helped against an error that is already reported.
+        let is_new = error.as_ref().map(describe).as_ref() != self.problems.get(&Topic::Sessions);
+        while is_new && error.as_ref().is_some_and(|error| error.has_code(&[SqlState::UNDEFINED_FILE])) {
+            let may_help = self.fall_back()?;
+            if !may_help {
+                self.undo_rejection()?;
+            }
+            self.load(&role).await?;
+            if !may_help {
+                break;
+            }
+            error = self.server().endpoint.try_session(None).await.err();
         }
-        self.set_problem(Topic::Sessions, error.map(|error| format!("it refuses new sessions: {error}")));
+        self.settings.rejection = None;
+        self.set_problem(Topic::Sessions, error.as_ref().map(describe));
         Ok(())
     }
 

@@ -142,14 +142,14 @@ impl Supervisor {
     /// Returns the settings to stream without confirming anything.
     pub(super) fn unnamed_standby(&self, assignment: &Assignment) -> RoleSettings {
         RoleSettings {
-            primary_conninfo: self.config.conninfo(&assignment.upstream_hosts, "quorate_recovery"),
+            primary_conninfo: self.config.conninfo(assignment, "quorate_recovery"),
             ..RoleSettings::detached()
         }
     }
 
     pub(super) fn named_standby(&self, assignment: &Assignment) -> RoleSettings {
         let name = standby_name(self.config.node, assignment.instruction.term);
-        let primary_conninfo = self.config.conninfo(&assignment.upstream_hosts, &name);
+        let primary_conninfo = self.config.conninfo(assignment, &name);
         RoleSettings { primary_conninfo, slot: slot_name(self.config.node), ..RoleSettings::detached() }
     }
 

@@ -1,6 +1,6 @@
 //! Starts the server, and decides what follows when it exits.
 
-use super::decisions::{Data, Start, choose_start, has, is_in_maintenance};
+use super::decisions::{Data, Start, choose_start, has, is_in_maintenance, may_be_configuration_error};
 use super::{BUSY, IDLE, Supervisor, Topic};
 use crate::config_files::RoleSettings;
 use crate::data_directory::{read_if_present, remove, write_durably};
@@ -12,6 +12,7 @@ use crate::server_log;
 use replication::request::Assignment;
 use replication::streaming::{Action, Status};
 use std::path::PathBuf;
+use std::process::ExitStatus;
 use std::time::{Duration, Instant};
 
 impl Supervisor {
@@ -57,7 +58,7 @@ impl Supervisor {
             check_mounted(&directory, assignment.context.as_ref())?;
         }
         let (id, version) = (self.data.id()?, self.data.version()?);
-        self.update_report(|report| report.data_id = Some(id));
+        self.update_report(|report| (report.data_id, report.details.port) = (Some(id), Some(self.config.port)));
         (self.programs, self.version) = (Programs::find(&self.config, &version)?, version.parse().unwrap_or_default());
         let exists = |name: &str| self.data.path.join(name).exists();
         if is_rewound || exists("standby.signal") {
@@ -78,7 +79,7 @@ impl Supervisor {
     pub(super) async fn launch(&mut self, mode: Mode) -> Result<()> {
         self.config.write_main_file(&RoleSettings::detached(), self.settings.variant)?;
         let mut settings = self.config.fixed_settings(mode, self.version);
-        settings.push(format!("synchronous_commit={}", self.choose_commit_level().await));
+        settings.push(format!("synchronous_commit={}", self.choose_commit_level().await?));
         settings.extend(self.raised_limits.arguments());
         let mut server = Server::start(&self.config, &self.data, &self.programs, mode, &settings)?;
         server.variant = self.settings.variant;
@@ -102,12 +103,14 @@ impl Supervisor {
     }
 
     /// Returns an error unless another start may succeed, or the administrator is in charge.
-    pub(super) async fn recover_from_exit(&mut self, status: &str) -> Result<()> {
+    pub(super) async fn recover_from_exit(&mut self, status: std::io::Result<ExitStatus>) -> Result<()> {
         let server = self.server.take().expect("it has just exited");
         let (has_opened, mode) = (server.has_opened(), server.mode);
         let log = server.final_log(&self.data).await;
         let cause = server_log::cause_of_exit(&log);
-        if mode == Mode::ClosedStandby && !has_opened {
+        let is_suspect = status.as_ref().is_ok_and(|status| may_be_configuration_error(*status, cause));
+        let status = &status.map_or_else(|error| error.to_string(), |status| status.to_string());
+        if mode == Mode::ClosedStandby && !has_opened && is_suspect {
             let problem = format!("it cannot be promoted with its lower limits: {}", cause.unwrap_or(status));
             self.set_problem(Topic::Lowering, Some(problem));
             (self.resigned_term, self.has_lowering_failed) = (self.primary.take().map(|primary| primary.term), true);
@@ -116,7 +119,9 @@ impl Supervisor {
         }
         if !has_opened && self.primary.is_none() {
             self.standby = Default::default();
-            if self.raise_limits().await.unwrap_or(false) || self.fall_back_after_start(cause.unwrap_or(status))? {
+            if self.raise_limits().await.unwrap_or(false)
+                || is_suspect && self.fall_back_after_start(cause.unwrap_or(status))?
+            {
                 return Ok(());
             }
             self.undo_fall_back()?;

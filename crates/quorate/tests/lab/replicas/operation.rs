@@ -91,3 +91,24 @@ fn standby_between_two_old_timelines_follows_a_new_primary() {
     it.eventually("n1", "quorate group move DB n2");
     assert_eq!(it.healthy(), "n2");
 }
+
+#[test]
+#[ignore = "slow: ./check full ignored"]
+fn switchover_does_not_wait_for_a_slow_checkpoint() {
+    let Some(it) = Fixture::with_database(3, "") else { return };
+    it.sh("n1", "sql 'create table t as select 7'");
+    it.sh("n1", "kill -STOP $(sql \"select pid from pg_stat_activity where backend_type = 'checkpointer'\")");
+    it.sh("n1", "quorate --timeout 45s group move DB n2");
+    assert_eq!((it.healthy(), it.sh("n1", "sql 'table t' n1")), ("n2".into(), "7".into()));
+}
+
+#[test]
+#[ignore = "slow: ./check full ignored"]
+fn port_is_changed_by_a_rolling_restart() {
+    let Some(it) = Fixture::with_database(3, "") else { return };
+    it.sh("n1", "quorate resource set DB-replica Port=5433; quorate --timeout 3m resource restart DB-replica");
+    it.eventually(
+        "n1",
+        "export PGPORT=5433; sql 'create table if not exists t ()'; for node in n1 n2 n3; do sql 'table t' $node; done",
+    );
+}

@@ -48,7 +48,6 @@ impl State {
             apply.change_group(*id, |group| group.epoch = Epoch(wall.0 * EPOCHS_PER_MS));
         }
         config.group_sets.values().for_each(|set| apply.group_set_changed(set));
-        apply.distrust_replication_records(node);
         apply.reconcile_dirty();
         let text = message!(ClusterWasRebuilt { node: config.node(node).name });
         apply.record(Level::Warning, apply.state.subject(&Object::Cluster), "policies 14", text, Vec::new());

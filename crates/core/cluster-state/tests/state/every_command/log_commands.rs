@@ -268,6 +268,7 @@ impl Generator<'_> {
         });
         let data_id = self.maybe(|this| this.number().into());
         let details = Details {
+            port: Some(5433),
             is_closed: self.chance(20),
             is_cleanly_stopped: self.chance(20),
             lagging: self.some(|this| this.node_id().0).into_iter().collect(),
