@@ -64,7 +64,7 @@ pub fn count_missing_in_archive(cluster: &TestCluster, clients: &SqlClients) -> 
     let script = format!(
         "pgbackrest --stanza=DB --pg1-path={RESTORED} --archive-mode=off restore
         echo 'host all all all trust' >{RESTORED}/pg_hba.conf
-        $(ls /usr/lib/postgresql/*/bin/pg_ctl | tail -1) start -t 600 -D {RESTORED} -l {RESTORED}.log -o '-p 5433 -h 0.0.0.0' ||
+        $(ls /usr/lib/postgresql/*/bin/pg_ctl | tail -1) start -t 600 -D {RESTORED} -l {RESTORED}.log -o '-p 5433 -h 0.0.0.0 -k {RESTORED}' ||
             {{ tail {RESTORED}.log; false; }}"
     );
     as_postgres(cluster.lab.node("n1"), &script)?;
