@@ -3,6 +3,7 @@
 use crate::Config;
 use crate::data_directory::{read_if_present, write, write_durably};
 use crate::error::Result;
+use crate::password_file::PASSWORD_FILE;
 use crate::server::Mode;
 use crate::slots::slot_name;
 use base64::prelude::{BASE64_STANDARD, Engine};
@@ -136,14 +137,12 @@ impl Config {
              keepalives_interval=1",
             quote(&assignment.upstream_hosts.join(",")),
             assignment.context.as_ref().and_then(|context| context.upstream_port).unwrap_or(self.port),
-            quote(&self.local_file("pgpass")),
+            quote(&self.local_file(PASSWORD_FILE)),
         )
     }
 
-    pub(crate) fn write_credentials(&self) -> Result<()> {
+    pub(crate) fn create_certificate(&self) -> Result<()> {
         let directory = self.local_directory();
-        let password = self.replication_password.replace('\\', "\\\\").replace(':', "\\:");
-        write(&directory.join("pgpass"), &format!("*:*:*:{REPLICATION_USER}:{password}\n"))?;
         if directory.join("server.crt").exists() {
             return Ok(());
         }

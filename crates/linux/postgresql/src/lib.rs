@@ -13,6 +13,7 @@ mod data_directory;
 mod error;
 mod file_settings;
 mod mounts;
+mod password_file;
 mod programs;
 mod replacement;
 mod replay_lag;

@@ -105,7 +105,7 @@ impl Supervisor {
                 if self.streaming_error().is_none_or(|error| choose_remedy(&error, assignment) == Remedy::Retry) {
                     return Ok(IDLE);
                 }
-                self.diagnose_streaming(assignment);
+                self.diagnose_streaming(assignment)?;
                 false
             }
             Action::Follow(_) | Action::CatchUp { .. } => self.unnamed_standby(assignment) == self.server().role,

@@ -150,6 +150,7 @@ pub(super) fn choose_join(assignment: &Assignment, upstream: &Upstream, own: &Wa
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub(super) enum Remedy {
     Retry,
+    OtherPassword,
     Restart,
     BaseBackup,
 }
@@ -160,6 +161,7 @@ pub(super) fn choose_remedy(error: &str, assignment: &Assignment) -> Remedy {
         // The package was updated under the running server.
         _ if error.starts_with("could not load library") && !is_in_maintenance(assignment) => Remedy::Restart,
         _ if error.ends_with("has already been removed") => Remedy::BaseBackup,
+        _ if error.contains("password authentication failed") => Remedy::OtherPassword,
         _ => Remedy::Retry,
     }
 }
@@ -311,6 +313,7 @@ mod tests {
                 "follow",
                 Remedy::BaseBackup,
             ),
+            ("could not connect: FATAL:  password authentication failed for user", "follow", Remedy::OtherPassword),
             ("could not connect", "follow", Remedy::Retry),
         ] {
             assert_eq!(choose_remedy(error, &assignment(words)), remedy, "{error}, {words}");

@@ -13,6 +13,7 @@ mod start;
 use crate::connection::Connection;
 use crate::data_directory::DataDirectory;
 use crate::error::{Error, Result};
+use crate::password_file::PasswordFile;
 use crate::programs::Programs;
 use crate::replacement::{Replacement, free_bytes};
 use crate::server::{self, Mode, Server};
@@ -72,6 +73,7 @@ struct Supervisor {
     segment_bytes: u32,
     /// Computed in advance, because that is slow on purpose.
     password_verifier: String,
+    password_file: PasswordFile,
     settings: settings::State,
     raised_limits: limits::Raised,
     /// The server does not run with the configured limits, as with more prepared transactions than those allow.
@@ -97,7 +99,7 @@ pub async fn supervise(
     let replacement = Replacement::new(&config);
     let copy = replacement.clone();
     blocking(move || copy.recover()).await?;
-    config.write_credentials()?;
+    config.create_certificate()?;
     let mut supervisor = Supervisor {
         // Data of another version may be about to be replaced.
         programs: Programs::find(&config, &data.version()?)
@@ -105,6 +107,7 @@ pub async fn supervise(
         replacement,
         wal_files: WalFiles(data.path.join("pg_wal")),
         password_verifier: postgres_protocol::password::scram_sha_256(config.replication_password.as_bytes()),
+        password_file: PasswordFile::create(&config)?,
         archiving: archiving::State::new(&config)?,
         config,
         data,

@@ -192,6 +192,8 @@ impl Supervisor {
         if !connection.row(&statements).await?.text(0).starts_with(&format!("{timeline:08X}")) {
             return Err(Error::Unexpected("timeline"));
         }
+        self.password_file.begin_term(assignment.instruction.term)?;
+        self.password_file.note_success()?;
         // Without one of its slots, a primary still serves the other standbys. Housekeeping reports the error.
         drop(self.maintain_slots(connection, assignment).await);
         remove(&self.data.path.join("promote"))?;

@@ -161,6 +161,7 @@ impl Supervisor {
         own: &Wal,
     ) -> Result<Option<Duration>> {
         let term = assignment.instruction.term;
+        self.password_file.begin_term(term)?;
         let join = choose_join(assignment, upstream, own, self.rebuild.attempts(assignment));
         if join != Join::Refuse {
             self.take_over_archiving(own, &upstream.status.wal).await?;
@@ -190,12 +191,15 @@ impl Supervisor {
     }
 
     /// Reports why a standby does not stream, and returns what helps.
-    pub(super) fn diagnose_streaming(&mut self, assignment: &Assignment) -> Remedy {
+    pub(super) fn diagnose_streaming(&mut self, assignment: &Assignment) -> Result<Remedy> {
         let error = self.streaming_error().unwrap_or_else(|| "see its log".into());
         self.set_problem(Topic::Replication, Some(format!("it cannot stream from the primary: {error}")));
         let remedy = choose_remedy(&error, assignment);
         self.rebuild.lacks_log_in = (remedy == Remedy::BaseBackup).then_some(assignment.instruction.term);
-        remedy
+        if remedy == Remedy::OtherPassword {
+            self.password_file.try_other(assignment.instruction.term)?;
+        }
+        Ok(remedy)
     }
 
     pub(super) async fn follow(
@@ -225,10 +229,11 @@ impl Supervisor {
         let is_replaying = std::mem::replace(&mut self.standby.replayed_lsn, row.lsn(1)?) != row.lsn(1)?;
         if self.standby.has_stalled(!is_streaming && !is_replaying) {
             self.standby.following = None;
-            if self.diagnose_streaming(assignment) == Remedy::Restart {
+            if self.diagnose_streaming(assignment)? == Remedy::Restart {
                 return self.stop_server().await.map(|()| BUSY);
             }
         } else if is_streaming {
+            self.password_file.note_success()?;
             self.set_problem(Topic::Replication, None);
         }
         Ok(IDLE)

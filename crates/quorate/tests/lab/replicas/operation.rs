@@ -104,8 +104,9 @@ fn switchover_does_not_wait_for_a_slow_checkpoint() {
 
 #[test]
 #[ignore = "slow: ./check full ignored"]
-fn port_is_changed_by_a_rolling_restart() {
+fn port_and_password_are_changed_by_a_rolling_restart() {
     let Some(it) = Fixture::with_database(3, "") else { return };
+    it.sh("n1", "echo new | quorate secret set replication-DB");
     it.sh("n1", "quorate resource set DB-replica Port=5433; quorate --timeout 3m resource restart DB-replica");
     it.eventually(
         "n1",
