@@ -61,6 +61,11 @@ pub fn back_up(cluster: &TestCluster) -> Result<(), Skip> {
 pub fn count_missing_in_archive(cluster: &TestCluster, clients: &SqlClients) -> Result<usize, Skip> {
     let committed = clients.rows("committed");
     run_pgbackrest(cluster, "check")?;
+    // A file that the archive keeps refusing would need an administrator.
+    cluster.retry(|| {
+        let replicas = cluster.run_on(cluster.member(), &["replica", "list"])?;
+        if replicas.contains("archive") { Err(Skip(replicas)) } else { Ok(()) }
+    })?;
     let script = format!(
         "pgbackrest --stanza=DB --pg1-path={RESTORED} --archive-mode=off restore
         echo 'host all all all trust' >{RESTORED}/pg_hba.conf

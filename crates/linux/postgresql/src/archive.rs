@@ -54,6 +54,19 @@ fn unarchived(
     files.iter().filter(is_due).cloned().collect()
 }
 
+/// Returns whether a segment of an earlier timeline has less than a whole segment of this log: the timeline was left
+/// before its end, or abandoned.
+fn is_leftover(name: &str, own: &Wal, segment_bytes: u32) -> bool {
+    let Some(start) = parse_segment_name(name, segment_bytes).filter(|it| it.timeline < own.end.timeline) else {
+        return false;
+    };
+    match own.history.iter().find(|end| end.timeline == start.timeline) {
+        Some(end) => start.lsn + u64::from(segment_bytes) > end.lsn,
+        // The history may have been shortened.
+        None => own.history.first().is_some_and(|first| first.timeline < start.timeline),
+    }
+}
+
 /// Fills in `archive_command`.
 fn command_line(template: &str, path: &Path) -> String {
     let (name, path) = (path.file_name().unwrap_or_default().to_string_lossy(), path.to_string_lossy());
@@ -113,6 +126,19 @@ impl Backlog {
             remove(&status("ready"))?;
         }
         remove(&self.marker)
+    }
+
+    /// For a server that is about to be promoted. A primary archives every old segment that has no status, also one that
+    /// it has only preallocated or begun as a standby. An archive that refuses such a file then gets no more at all.
+    pub fn skip_leftovers(&self, own: &Wal, segment_bytes: u32) -> Result<()> {
+        let wal = self.data.join("pg_wal");
+        for name in file_names_if_present(&wal)?.iter().filter(|name| is_leftover(name, own, segment_bytes)) {
+            let status = |status: &str| wal.join(STATUS).join(format!("{name}.{status}"));
+            if !status("ready").exists() {
+                File::create(status("done")).with_path(&wal)?;
+            }
+        }
+        Ok(())
     }
 
     /// Replaces the hard links by copies, because `pg_rewind` writes into the files of `pg_wal`.
@@ -187,6 +213,19 @@ mod tests {
             assert!(
                 unarchived(&files, &statuses, written, &Wal { system: 2, ..own.clone() }, &primary, 1 << 24).is_empty()
             );
+        }
+    }
+
+    #[test]
+    fn segment_is_left_over_unless_it_is_complete_in_the_history() {
+        let at = |timeline, lsn| Position { timeline, lsn };
+        let own = Wal { system: 1, end: at(6, 7 << 24), history: vec![at(2, 4 << 24), at(4, (5 << 24) + 40)] };
+        for (timeline, segment, expected) in
+            [(1, 2, false), (2, 3, false), (2, 4, true), (3, 4, true), (4, 4, false), (4, 5, true), (6, 9, false)]
+        {
+            let name = format!("{timeline:08X}{segment:016X}");
+            assert_eq!(is_leftover(&name, &own, 1 << 24), expected, "{name}");
+            assert!(!is_leftover(&format!("{name}.partial"), &own, 1 << 24));
         }
     }
 
