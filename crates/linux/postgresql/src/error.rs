@@ -33,6 +33,8 @@ pub enum Error {
     NoArchiveCommand,
     #[error("a server that the cluster has not started uses its data directory, as process {0}; stop that first")]
     InUse(i32),
+    #[error("another program uses its port {0}; stop that, or choose another Port")]
+    PortInUse(u16),
     #[error("another replica uses its data directory; if nodes share a file system, put {{node}} in DataDirectory")]
     Shared,
     #[error("{program} failed: {reason}")]

@@ -11,6 +11,10 @@ use crate::server::{Mode, Server};
 use crate::server_log;
 use replication::request::Assignment;
 use replication::streaming::{Action, Status};
+use rustix::process::Signal;
+use std::io::ErrorKind;
+use std::net::{IpAddr, Ipv4Addr, Ipv6Addr, TcpListener};
+use std::os::unix::process::ExitStatusExt;
 use std::path::PathBuf;
 use std::process::ExitStatus;
 use std::time::{Duration, Instant};
@@ -78,6 +82,7 @@ impl Supervisor {
 
     pub(super) async fn launch(&mut self, mode: Mode) -> Result<()> {
         self.config.write_main_file(&RoleSettings::detached(), self.settings.variant)?;
+        self.check_port().await?;
         let mut settings = self.config.fixed_settings(mode, self.version);
         settings.push(format!("synchronous_commit={}", self.choose_commit_level().await?));
         settings.extend(self.raised_limits.arguments());
@@ -85,6 +90,21 @@ impl Supervisor {
         server.variant = self.settings.variant;
         (self.server, self.housekeeping_due) = (Some(server), Instant::now());
         Ok(())
+    }
+
+    /// The server starts as long as it can listen on any of its addresses, although no replica may then reach it.
+    async fn check_port(&self) -> Result<()> {
+        let any: IpAddr = if self.config.is_ipv6 { Ipv6Addr::UNSPECIFIED.into() } else { Ipv4Addr::UNSPECIFIED.into() };
+        if !TcpListener::bind((any, self.config.port)).is_err_and(|error| error.kind() == ErrorKind::AddrInUse) {
+            return Ok(());
+        }
+        // Servers with addresses of their own can share a port.
+        let addresses = self.configured_value("listen_addresses", "postgresql.conf").await;
+        let is_any = |address: &str| address == "*" || address.parse() == Ok(any);
+        match addresses {
+            Ok(addresses) if !addresses.split(',').map(str::trim).any(is_any) => Ok(()),
+            _ => Err(Error::PortInUse(self.config.port)),
+        }
     }
 
     /// Has the ID of a backup whose recovery has begun, because the server renames `backup_label` at once.
@@ -107,7 +127,9 @@ impl Supervisor {
         let server = self.server.take().expect("it has just exited");
         let (has_opened, mode) = (server.has_opened(), server.mode);
         let log = server.final_log(&self.data).await;
-        let cause = server_log::cause_of_exit(&log);
+        // A server that is killed has no last words.
+        let is_killed = status.as_ref().is_ok_and(|status| status.signal() == Some(Signal::KILL.as_raw()));
+        let cause = server_log::cause_of_exit(&log).filter(|_| !is_killed);
         let is_suspect = status.as_ref().is_ok_and(|status| may_be_configuration_error(*status, cause));
         let status = &status.map_or_else(|error| error.to_string(), |status| status.to_string());
         if mode == Mode::ClosedStandby && !has_opened && is_suspect {

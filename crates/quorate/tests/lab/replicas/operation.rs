@@ -113,3 +113,14 @@ fn port_and_password_are_changed_by_a_rolling_restart() {
         "export PGPORT=5433; sql 'create table if not exists t ()'; for node in n1 n2 n3; do sql 'table t' $node; done",
     );
 }
+
+#[test]
+#[ignore = "slow: ./check full ignored"]
+fn replica_whose_port_is_taken_does_not_start() {
+    let Some(it) = Fixture::with_database(3, "") else { return };
+    it.db.lab.node("n3").spawn("squatter", &["python3", "-m", "http.server", "--bind", "0.0.0.0", "5433"]);
+    it.eventually("n3", "curl -s --noproxy '*' 127.0.0.1:5433");
+    it.sh("n1", "quorate resource set DB-replica Port=5433; quorate group offline DB-replica@n3");
+    assert!(it.run("n1", "quorate group online DB-replica@n3").is_err());
+    it.sh("n1", "quorate events | grep 'another program uses its port 5433'; sql 'create table t ()'");
+}
