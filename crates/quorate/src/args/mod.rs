@@ -363,10 +363,12 @@ impl Command {
     /// Returns whether the command waits for something outside the cluster database between two changes.
     pub(crate) fn has_several_changes(&self) -> bool {
         use storage::volume::VolumeCommand;
+        use topology::node::NodeCommand;
         use workloads::role::{RoleCommand, RoleKind};
         match self {
             Command::Role(RoleCommand::Create(RoleKind::VirtualMachine(machine))) => machine.domain.is_some(),
             Command::Volume(VolumeCommand::Add { .. } | VolumeCommand::Remove { .. })
+            | Command::Node(NodeCommand::Add { .. } | NodeCommand::Replace { .. } | NodeCommand::PowerAgent { .. })
             | Command::Quorum(topology::quorum::QuorumCommand::Set(_))
             | Command::Web { command: Some(web::WebCommand::Enable(_)), .. } => true,
             _ => false,
