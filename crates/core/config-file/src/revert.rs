@@ -17,7 +17,7 @@ use model::hive::join;
 use model::name::shorten;
 use model::security::access::{self, AccessList};
 use model::security::sid::Account;
-use model::{Guid, Hive, Refusal, Value, WallTime, Win32Code};
+use model::{Guid, Hive, Refusal, Value, WallTime, Win32Code, shell_word};
 use std::collections::{BTreeMap, BTreeSet};
 
 /// Placeholder timestamp. Nothing reads the write times of a hive that is only a target.
@@ -55,6 +55,7 @@ pub fn revert_change(
     let names = NameIndex::of(current);
     let change = &with_present_ids(change, later, &names);
     check_no_token_is_revived(change)?;
+    check_no_witness_is_replaced(change)?;
     let mut reverter = Reverter { current, names, hive: current.clone(), later, number };
     for object in &change.objects {
         match object.fate {
@@ -110,6 +111,33 @@ fn check_no_token_is_revived(change: &Change) -> Result<(), Refusal> {
         }
     }
     Ok(())
+}
+
+/// A witness has to be online before it votes, and must stop voting before it goes, which no transaction can do.
+fn check_no_witness_is_replaced(change: &Change) -> Result<(), Refusal> {
+    let values = || change.objects.iter().flat_map(|object| &object.values);
+    let Some(witness) =
+        values().find(|value| value.scope == PropertyScope::Common && value.name == keys::QUORUM_RESOURCE)
+    else {
+        return Ok(());
+    };
+    // A program has only chosen another of the core group's resources.
+    if !values().any(is_members) {
+        return Ok(());
+    }
+    let text = |value: &Option<Value>| value.as_ref().map(|value| value.texts().concat());
+    let old = text(&witness.before).map(|id| join(keys::RESOURCES, &id));
+    let old = old.map(|path| change.objects.iter().find(|object| object.path == path));
+    let share = old.flatten().and_then(|old| text(&old.values.iter().find(|value| value.name == "SharePath")?.before));
+    let option = match (old, share) {
+        (None, _) => "--none".to_owned(),
+        (_, Some(share)) => format!("--file-share {}", shell_word(&share)),
+        (Some(Some(disk)), _) if disk.fate == Fate::Changed => format!("--disk {}", shell_word(&disk.name)),
+        _ => "--help".to_owned(),
+    };
+    let message =
+        format!("Change {} replaced the witness, which a revert cannot do; set the old one again", change.number);
+    Err(Refusal::new(Win32Code::ERROR_NOT_SUPPORTED, message).next(format!("quorate quorum set {option}")))
 }
 
 struct Reverter<'a> {

@@ -22,7 +22,7 @@ use config_file::{
 use model::GroupState;
 use model::{Hive, NodeId, fold};
 use os::Durability::Durable;
-use proto::command::types::{ClusterCommand, ResourceCommand, Transaction};
+use proto::command::types::{ResourceCommand, Transaction};
 use resource_schema::ocf::AgentName;
 use std::collections::BTreeMap;
 use std::path::{Path, PathBuf};
@@ -231,10 +231,6 @@ impl Source {
             && plan.changes.iter().filter(|it| it.kind == "group").count() == 1
         {
             refusal.next = shell::quorate(&["role", "delete", &group.name, "--force"]);
-        }
-        // A witness is replaced in several steps, and has to be online for that.
-        if plan.steps.iter().any(|it| matches!(it.command, Command::Cluster(ClusterCommand::SetWitness { .. }))) {
-            refusal.next = "quorate quorum set --help".into();
         }
         if let Source::File { name, .. } = self
             && INVALID_FILE_CODES.contains(&refusal.code)

@@ -77,7 +77,8 @@ fn command_that_waits_between_its_changes_has_one_entry() {
         assert_eq!(entries(0).len(), before + count);
         assert_eq!(entries(1), entries(0)[before + count - 1..]);
     }
-    sh.fails("quorate revert last", "quorate quorum set");
+    sh.fails("quorate revert last", &format!("quorate quorum set --file-share {}", dir.path().join("first").display()));
+    sh.fails(&format!("quorate revert {}", entries(0)[before]["number"]), "quorate quorum set --none");
     sh.ok("quorate quorum set --none");
     assert_eq!(entries(0).len(), before + 3);
 }
