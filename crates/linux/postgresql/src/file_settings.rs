@@ -47,17 +47,19 @@ pub(crate) fn last_working(entries: &[Entry], at_start: &[Entry], unproven: &[St
     [text(&[Origin::Administrator, Origin::Property]), text(&[Origin::AlterSystem])]
 }
 
-/// Returns whether the file of ALTER SYSTEM has a line that is not in the last one that worked, whatever their quoting.
-pub(crate) fn has_untried_settings(altered: &str, working: &str) -> bool {
+/// Returns whether the file of ALTER SYSTEM has other settings than the last one that worked, whatever their quoting.
+pub(crate) fn has_other_settings(altered: &str, working: &str) -> bool {
     let normalize = |line: &str| {
         let (name, value) = line.split_once('=').unwrap_or((line, ""));
         let value = value.trim();
         let unquoted = value.strip_prefix('\'').and_then(|rest| rest.strip_suffix('\'')).unwrap_or(value);
         (name.trim().to_lowercase(), unquoted.replace("\\'", "''"))
     };
-    let working = Vec::from_iter(working.lines().map(normalize));
-    let settings = altered.lines().map(str::trim).filter(|line| !line.is_empty() && !line.starts_with('#'));
-    settings.map(normalize).any(|setting| !working.contains(&setting))
+    let settings = |text: &str| {
+        let lines = text.lines().map(str::trim).filter(|line| !line.is_empty() && !line.starts_with('#'));
+        BTreeMap::from_iter(lines.map(normalize))
+    };
+    settings(altered) != settings(working)
 }
 
 pub(crate) fn certificate_files(entries: &[Entry]) -> impl Iterator<Item = &str> {
@@ -127,16 +129,19 @@ mod tests {
     }
 
     #[test]
-    fn file_of_alter_system_is_suspect_only_for_new_lines() {
+    fn file_of_alter_system_is_suspect_only_if_its_settings_differ() {
         let working = lines([("archive_command", r"echo 'a' \b"), ("datestyle", "iso"), ("work_mem", "3MB")]);
-        for (altered, is_suspect) in [
-            ("# Do not edit\nwork_mem = '3MB'\nDateStyle = 'iso'\narchive_command = 'echo ''a'' \\\\b'\n", false),
+        for (last_lines, is_suspect) in [
+            ("work_mem = '3MB'\n", false),
             ("\nwork_mem=3MB\n", false),
             ("work_mem = '4MB'\n", true),
             ("work_mem = '3MB\n", true),
-            ("garbage\n", true),
+            ("work_mem = '3MB'\ngarbage\n", true),
+            ("", true),
         ] {
-            assert_eq!(has_untried_settings(altered, &working), is_suspect, "{altered}");
+            let altered =
+                format!("# Do not edit\nDateStyle = 'iso'\narchive_command = 'echo ''a'' \\\\b'\n{last_lines}");
+            assert_eq!(has_other_settings(&altered, &working), is_suspect, "{altered}");
         }
     }
 

@@ -167,7 +167,7 @@ impl Supervisor {
         }
         let path = self.data.path.join(ALTER_SYSTEM_FILE);
         let (altered, working) = (read_if_present(&path)?, read_if_present(&local.join(LAST_WORKING_ALTERED_FILE))?);
-        if !file_settings::has_untried_settings(&altered, &working) {
+        if !file_settings::has_other_settings(&altered, &working) {
             return Ok(false);
         }
         // Nobody may have corrected what was set aside earlier.
