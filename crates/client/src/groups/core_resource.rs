@@ -6,6 +6,9 @@ use api::{keys, sealed};
 use model::flags::OfflineResourceFlags;
 use model::{Refusal, ResourceState, Value, Win32Code};
 use std::time::Duration;
+use tokio::time::{Instant, sleep};
+
+const RETRY_INTERVAL: Duration = Duration::from_millis(100);
 
 pub(crate) struct CoreResourceSpec {
     pub(crate) type_name: &'static str,
@@ -84,6 +87,21 @@ impl Client {
 
     /// Takes the resource offline and deletes it.
     pub(crate) async fn remove_core_resource(&self, resource: &str, timeout: Duration) -> Result<(), Refusal> {
+        let deadline = Instant::now() + timeout;
+        loop {
+            match self.try_remove_core_resource(resource, timeout).await {
+                // The cluster has restarted the failed resource in the meantime.
+                Err(Refusal { code: Win32Code::ERROR_RESOURCE_ONLINE | Win32Code::ERROR_INVALID_STATE, .. })
+                    if !self.is_planning() && Instant::now() < deadline =>
+                {
+                    sleep(RETRY_INTERVAL).await;
+                }
+                result => return result,
+            }
+        }
+    }
+
+    async fn try_remove_core_resource(&self, resource: &str, timeout: Duration) -> Result<(), Refusal> {
         match self.offline_resource_with(resource, OfflineResourceFlags::default()).await {
             Err(refusal) if refusal.code == Win32Code::ERROR_ACCESS_DENIED => return Err(refusal),
             // It may be failed or stopping already. Otherwise the wait times out.
