@@ -41,7 +41,7 @@ fn action_of(change: &Change) -> Option<u128> {
 
 impl Client {
     /// Begins an action. [`Client::history`] has one entry for all that this client and its clones change from now on,
-    /// unless another change comes in between.
+    /// unless somebody else makes a change in between.
     #[must_use]
     pub fn with_new_action(mut self) -> Client {
         self.action = Some(Arc::new(Action::new()));
@@ -59,7 +59,7 @@ impl Client {
         loop {
             let changes = self.changes(0, requested).await?;
             let has_all = requested == 0 || changes.len() < requested as usize;
-            let mut actions = merge_actions(&changes);
+            let mut actions = merge_actions(changes);
             // Unless these are all changes, the oldest action may be incomplete.
             if has_all || actions.len() > limit as usize {
                 let excess = if limit == 0 { 0 } else { actions.len().saturating_sub(limit as usize) };
@@ -70,9 +70,14 @@ impl Client {
     }
 }
 
-fn merge_actions(changes: &[Change]) -> Vec<Change> {
-    let actions = changes.chunk_by(|first, next| action_of(first).is_some_and(|it| Some(it) == action_of(next)));
-    actions.filter_map(merge_changes).collect()
+/// What the cluster changes by itself meanwhile, such as a network that it has found, splits no action.
+fn merge_actions(changes: Vec<Change>) -> Vec<Change> {
+    let (mut merged, requested): (Vec<Change>, Vec<Change>) =
+        changes.into_iter().partition(|change| change.requester.is_none() && action_of(change).is_none());
+    let actions = requested.chunk_by(|first, next| action_of(first).is_some_and(|it| Some(it) == action_of(next)));
+    merged.extend(actions.filter_map(merge_changes));
+    merged.sort_by_key(|change| change.number);
+    merged
 }
 
 /// Returns the net effect of consecutive changes, or `None` if they have none.
@@ -125,7 +130,7 @@ fn merge_objects(mut object: ChangedObject, later: &ChangedObject) -> Option<Cha
 mod tests {
     use super::*;
     use crate::PropertyScope;
-    use model::{Value, WallTime};
+    use model::{Requester, Value, WallTime};
     use proto::history::ChangedValue;
 
     /// A change of one value of one object. A value of 0 is not set.
@@ -142,7 +147,7 @@ mod tests {
             wall: WallTime(0),
             request: Some(request),
             reason: None,
-            requester: None,
+            requester: Requester::from_parts("S-1-22-1-0".into(), "n1".into()),
             objects: vec![ChangedObject { path: path.into(), name: path.into(), group: String::new(), fate, values }],
             is_cut: false,
             to_restart: Vec::new(),
@@ -160,7 +165,7 @@ mod tests {
         ] {
             let action = Action::new();
             let merged =
-                merge_actions(&Vec::from_iter(steps.iter().map(|it| change(action.next_request_id().unwrap(), *it))));
+                merge_actions(Vec::from_iter(steps.iter().map(|it| change(action.next_request_id().unwrap(), *it))));
             assert_eq!(merged.len(), usize::from(!effect.is_empty()), "{steps:?}");
             let expected = Vec::from_iter(effect.iter().flat_map(|it| change(RequestId(0), *it).objects));
             assert_eq!(Vec::from_iter(merged.into_iter().flat_map(|it| it.objects)), expected, "{steps:?}");
@@ -172,7 +177,16 @@ mod tests {
         let (own, other) = (Action::new(), Action::new());
         let ids = [&own, &other, &own].map(|action| action.next_request_id().unwrap());
         let changes = Vec::from_iter(ids.into_iter().chain([1, 2].map(RequestId)).map(|id| change(id, ("a", 1, 2))));
-        assert_eq!(merge_actions(&changes), changes);
+        assert_eq!(merge_actions(changes.clone()), changes);
+    }
+
+    #[test]
+    fn change_by_the_cluster_splits_no_action() {
+        let action = Action::new();
+        let step = |number, values| Change { number, ..change(action.next_request_id().unwrap(), values) };
+        let own = Change { number: 2, requester: None, ..change(RequestId(7), ("b", 1, 2)) };
+        let merged = merge_actions(vec![step(1, ("a", 1, 2)), own.clone(), step(3, ("a", 2, 3))]);
+        assert_eq!((merged.len(), &merged[0], &merged[1].objects), (2, &own, &step(3, ("a", 1, 3)).objects));
     }
 
     #[test]

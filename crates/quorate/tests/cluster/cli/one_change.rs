@@ -67,20 +67,23 @@ fn command_that_waits_between_its_changes_has_one_entry() {
     let dir = tempfile::tempdir().unwrap();
     let services = bootstrap(dir.path(), 2);
     let sh = Shell(&services);
-    let entries = |limit: u32| sh.json(&format!("quorate history --limit {limit}")).as_array().unwrap().clone();
-    let before = entries(0).len();
+    // The cluster also records the networks that it finds.
+    let entries = || {
+        let all = sh.json("quorate history --limit 0").as_array().unwrap().clone();
+        Vec::from_iter(all.into_iter().filter(|entry| entry.to_string().contains("Witness")))
+    };
     for (count, name) in [(1, "first"), (2, "second")] {
         let command = format!("quorate quorum set --file-share {}", dir.path().join(name).display());
         sh.fails(&command, "cannot be the witness");
         std::fs::create_dir(dir.path().join(name)).unwrap();
         sh.ok(&command);
-        assert_eq!(entries(0).len(), before + count);
-        assert_eq!(entries(1), entries(0)[before + count - 1..]);
+        assert_eq!(entries().len(), count, "{}", sh.ok("quorate history"));
     }
-    sh.fails("quorate revert last", &format!("quorate quorum set --file-share {}", dir.path().join("first").display()));
-    sh.fails(&format!("quorate revert {}", entries(0)[before]["number"]), "quorate quorum set --none");
+    let first = format!("quorate quorum set --file-share {}", dir.path().join("first").display());
+    sh.fails(&format!("quorate revert {}", entries()[1]["number"]), &first);
+    sh.fails(&format!("quorate revert {}", entries()[0]["number"]), "quorate quorum set --none");
     sh.ok("quorate quorum set --none");
-    assert_eq!(entries(0).len(), before + 3);
+    assert_eq!(entries().len(), 3);
 }
 
 #[test]
