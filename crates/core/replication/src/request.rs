@@ -54,6 +54,10 @@ pub struct Context {
     pub replay_lag_max_ms: u32,
     /// The port of the replica to stream from, if it has reported one.
     pub upstream_port: Option<u16>,
+    /// The primary role is moving to another node, so commits are waiting.
+    pub is_switching_over: bool,
+    /// The other replicas connect to this one by IPv6.
+    pub is_ipv6: bool,
 }
 
 impl Assignment {

@@ -18,8 +18,6 @@ pub struct Config {
     pub bin_directory: Option<PathBuf>,
     pub config_file: Option<PathBuf>,
     pub port: u16,
-    /// The cluster connects its nodes by IPv6.
-    pub is_ipv6: bool,
     pub user: String,
     pub replication_password: String,
     pub superuser_password: String,

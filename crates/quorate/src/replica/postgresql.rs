@@ -7,7 +7,6 @@ use replication::Change;
 use replication::request::{Assignment, Operation};
 use replication::streaming::{Report, Status};
 use resource_schema::types::postgresql as schema;
-use std::net::SocketAddr;
 use std::path::PathBuf;
 use std::process::ExitCode;
 use std::time::Duration;
@@ -33,12 +32,9 @@ pub(super) fn run() -> ExitCode {
 }
 
 async fn relay() -> Result<(), Failure> {
-    let (mut config, client) = (read_config()?, connect().await);
+    let (config, client) = (read_config()?, connect().await);
     let (assignments, assignments_receiver) =
         watch::channel(call(&client, &own_request(Operation::Watch(None))).await?);
-    // The first of these with a port is the one for the other nodes. A service that is just restarting leaves it at IPv4.
-    let addresses = client.status().await.map(|status| status.listen_addresses).unwrap_or_default();
-    config.is_ipv6 = addresses.iter().find_map(|it| it.parse::<SocketAddr>().ok()).is_some_and(|it| it.is_ipv6());
     let (reports_sender, reports) = watch::channel(Report::default());
     let (done, is_done) = tokio::sync::oneshot::channel();
     std::thread::spawn(move || done.send(supervise(config, assignments_receiver, reports_sender)));
@@ -103,7 +99,6 @@ fn read_config() -> Result<Config, Failure> {
         bin_directory: optional(schema::BIN_DIRECTORY).map(PathBuf::from),
         config_file: optional(schema::CONFIG_FILE).map(PathBuf::from),
         port: property(schema::PORT).parse()?,
-        is_ipv6: false,
         user: optional(schema::USER).unwrap_or_else(|| "postgres".into()),
         replication_password: property(schema::REPLICATION_PASSWORD),
         superuser_password: property(schema::SUPERUSER_PASSWORD),

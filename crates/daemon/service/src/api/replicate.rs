@@ -44,10 +44,14 @@ pub(super) async fn answer(api: &ClientApi, log_request: model::Request, json: &
 /// An older node would stop at the entry, and the supervisor of an older resource host would ignore the request.
 fn check_can_rebuild(state: &State, node: NodeId) -> Result<(), Refusal> {
     state.check_level(Feature::ReplicaDetails.since())?;
-    let is_older = state.host_of(node).is_some_and(|host| !host.version.supports(Feature::ReplicaDetails));
+    let is_older = has_older_host(state, node);
     let Some(name) = state.config().nodes.get(&node).map(|node| &node.name).filter(|_| is_older) else { return Ok(()) };
     let message = format!("The resource host of {name} is from an earlier release; restart the service there first");
     Err(Refusal::new(Win32Code::ERROR_NOT_SUPPORTED, message).next("quorate status"))
+}
+
+pub(super) fn has_older_host(state: &State, node: NodeId) -> bool {
+    state.host_of(node).is_some_and(|host| !host.version.supports(Feature::ReplicaDetails))
 }
 
 /// Also keeps the command from a cluster of a lower functional level, which has no copies.
@@ -115,6 +119,8 @@ fn assignment(state: &State, copy: ResourceId, attempt: u64) -> Result<Assignmen
             abandoned_timelines: record.abandoned_timelines.clone(),
             replay_lag_max_ms: start.dword(REPLAY_LAG_MAX, 0),
             upstream_port: upstream.and_then(|upstream| record.replicas.get(&upstream)?.report.details.port),
+            is_switching_over: state.is_switching_over(original),
+            is_ipv6: state.config().nodes.get(&node).is_some_and(|node| node.address.starts_with('[')),
         }),
         upstream_hosts: upstream.map(|upstream| hosts(state, node, NodeId(upstream))).unwrap_or_default(),
         instruction,

@@ -1,5 +1,5 @@
-//! Refuses private properties that can work on no node, and the deletion of a secret that is in use. The state machine
-//! does not, because nodes of different releases would disagree.
+//! Refuses private properties that can work on no node, a restart that cannot apply them, and the deletion of a secret
+//! that is in use. The state machine does not, because nodes of different releases would disagree.
 
 use crate::vault::{no_such_secret, refuse_in_command_line};
 use api::record::{RecordKind, SECRETS};
@@ -18,6 +18,7 @@ pub(super) fn applies_to(command: &Command) -> bool {
         Command::Resource(ResourceCommand::SetProperties { scope, .. })
         | Command::ResourceType(ResourceTypeCommand::SetProperties { scope, .. }) => *scope == PropertyScope::Private,
         Command::Registry(RegistryCommand::DeleteKey { path, .. }) => RecordKind::of(path) == Some(RecordKind::Secret),
+        Command::Resource(ResourceCommand::Restart { .. }) => true,
         Command::Transaction(transaction) => transaction.steps.iter().any(applies_to),
         _ => false,
     }
@@ -73,6 +74,9 @@ fn check_step(state: &State, created: &Created<'_>, step: &Command) -> Result<()
         }
         Command::Registry(RegistryCommand::DeleteKey { path, .. }) if state.hive().key(path).is_some() => {
             return check_unused(state, path);
+        }
+        Command::Resource(ResourceCommand::Restart { resource }) => {
+            return super::replica_restart::check(state, resource);
         }
         _ => return Ok(()),
     };

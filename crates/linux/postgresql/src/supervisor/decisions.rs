@@ -168,8 +168,12 @@ pub(super) fn choose_remedy(error: &str, assignment: &Assignment) -> Remedy {
 
 /// Returns how long a server that stops may take for its checkpoint. Commits wait meanwhile, so where a successor does
 /// not need the old primary, a crash recovery of that one is the smaller evil.
-pub(super) fn checkpoint_timeout(has_spare_standby: bool) -> Duration {
-    if has_spare_standby { SWITCHOVER_CHECKPOINT_TIMEOUT } else { SHUTDOWN_TIMEOUT }
+pub(super) fn checkpoint_timeout(assignment: &Assignment, has_spare_standby: bool) -> Duration {
+    if has_spare_standby && has(assignment, |context| context.is_switching_over) {
+        SWITCHOVER_CHECKPOINT_TIMEOUT
+    } else {
+        SHUTDOWN_TIMEOUT
+    }
 }
 
 /// Returns false for a server that was stopped or killed from outside, as a whole or in one of its processes.
@@ -338,5 +342,17 @@ mod tests {
     #[test]
     fn retries_slow_down() {
         assert_eq!([0, 1, 2, 6, 7, u32::MAX].map(|failures| retry_delay(failures).as_secs()), [3, 3, 6, 96, 120, 120]);
+    }
+
+    #[test]
+    fn only_a_switchover_cuts_a_checkpoint_short() {
+        for (is_switching_over, has_spare_standby, timeout) in [
+            (true, true, SWITCHOVER_CHECKPOINT_TIMEOUT),
+            (true, false, SHUTDOWN_TIMEOUT),
+            (false, true, SHUTDOWN_TIMEOUT),
+        ] {
+            let context = Some(Context { is_switching_over, ..Context::default() });
+            assert_eq!(checkpoint_timeout(&Assignment { context, ..assignment("demote") }, has_spare_standby), timeout);
+        }
     }
 }

@@ -276,7 +276,8 @@ impl Supervisor {
 
     async fn stop_server(&mut self) -> Result<()> {
         if let Some(server) = self.server.take() {
-            let timeout = decisions::checkpoint_timeout(self.primary.as_ref().is_some_and(|it| it.has_spare_standby));
+            let has_spare_standby = self.primary.as_ref().is_some_and(|it| it.has_spare_standby);
+            let timeout = decisions::checkpoint_timeout(&self.assignments.borrow(), has_spare_standby);
             server.stop(&self.data, &self.programs, timeout).await?;
         }
         if self.unmanaged_since.take().is_some() {

@@ -1,6 +1,6 @@
 //! Creates the data of a replica, or repairs it: `initdb`, `pg_rewind` and `pg_basebackup`.
 
-use super::decisions::{Attempts, is_given_up, is_in_maintenance, retry_delay};
+use super::decisions::{Attempts, Remedy, choose_remedy, is_given_up, is_in_maintenance, retry_delay};
 use super::{BUSY, IDLE, Supervisor, Topic, blocking};
 use crate::connection::within;
 use crate::data_directory::{DISCARDED, file_names, read_if_present, remove, write, write_durably};
@@ -184,7 +184,18 @@ impl Supervisor {
         self.source(assignment) + " connect_timeout=10"
     }
 
-    async fn query_primary(&self, assignment: &Assignment, query: &str) -> Result<String> {
+    /// Every rewind and base backup begins with a query, which therefore selects the password for them.
+    async fn query_primary(&mut self, assignment: &Assignment, query: &str) -> Result<String> {
+        match self.run_query(assignment, query).await {
+            Err(error) if choose_remedy(&error.to_string(), assignment) == Remedy::OtherPassword => {
+                self.password_file.try_other(assignment.instruction.term)?;
+                self.run_query(assignment, query).await
+            }
+            result => result,
+        }
+    }
+
+    async fn run_query(&self, assignment: &Assignment, query: &str) -> Result<String> {
         let arguments = ["-XAtw", "-c", query, &self.source(assignment)];
         let output = within(self.config.response_timeout, self.programs.output("psql", &arguments));
         let result = self.during_term(assignment, output).await;

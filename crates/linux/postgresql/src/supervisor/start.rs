@@ -94,7 +94,8 @@ impl Supervisor {
 
     /// The server starts as long as it can listen on any of its addresses, although no replica may then reach it.
     async fn check_port(&self) -> Result<()> {
-        let any: IpAddr = if self.config.is_ipv6 { Ipv6Addr::UNSPECIFIED.into() } else { Ipv4Addr::UNSPECIFIED.into() };
+        let is_ipv6 = has(&self.assignments.borrow(), |context| context.is_ipv6);
+        let any: IpAddr = if is_ipv6 { Ipv6Addr::UNSPECIFIED.into() } else { Ipv4Addr::UNSPECIFIED.into() };
         if !TcpListener::bind((any, self.config.port)).is_err_and(|error| error.kind() == ErrorKind::AddrInUse) {
             return Ok(());
         }

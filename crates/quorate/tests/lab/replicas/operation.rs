@@ -116,6 +116,19 @@ fn port_and_password_are_changed_by_a_rolling_restart() {
 
 #[test]
 #[ignore = "slow: ./check full ignored"]
+fn replica_is_copied_while_the_primary_has_the_previous_password() {
+    let Some(it) = Fixture::with_database(3, "") else { return };
+    it.sh("n1", "quorate group offline DB-replica@n3; echo new | quorate secret set replication-DB");
+    it.sh(
+        "n1",
+        "quorate replica rebuild DB --node n3 --accept-data-loss --no-wait; quorate group online DB-replica@n3",
+    );
+    it.eventually("n1", "quorate events | grep -c 'n3 takes a base backup' | grep -x 2");
+    assert_eq!(it.healthy(), "n1");
+}
+
+#[test]
+#[ignore = "slow: ./check full ignored"]
 fn replica_whose_port_is_taken_does_not_start() {
     let Some(it) = Fixture::with_database(3, "") else { return };
     it.db.lab.node("n3").spawn("squatter", &["python3", "-m", "http.server", "--bind", "0.0.0.0", "5433"]);

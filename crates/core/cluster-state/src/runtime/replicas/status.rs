@@ -95,6 +95,11 @@ impl State {
         roles.chain([copy]).any(|id| self.ignores_failures(id))
     }
 
+    /// Returns whether the primary role of a replicated resource is on its way to another node.
+    pub fn is_switching_over(&self, original: ResourceId) -> bool {
+        self.primary_roles(original).any(|role| self.group(self.config.resource(role).group).moving.is_some())
+    }
+
     /// Returns whether a running replica has yet to catch up with its primary. The next node should not be stopped
     /// until it has.
     pub fn has_joining_replica(&self, original: ResourceId) -> bool {
