@@ -66,9 +66,13 @@ impl Client {
     async fn retire_witness(&self, old: WitnessView, timeout: Duration) -> Result<(), Refusal> {
         let disk = self.resource(&old.resource).await?;
         if disk.type_name != DISK {
-            // A resource that is not the witness has no effect.
-            drop(self.remove_core_resource(&old.resource, timeout).await);
-            return Ok(());
+            return self.remove_core_resource(&old.resource, timeout).await.map_err(|refusal| {
+                let message = format!(
+                    "\"{}\" is no longer the witness, but could not be deleted: {}",
+                    disk.name, refusal.message
+                );
+                Refusal { message, ..refusal }
+            });
         }
         let storage = self.available_storage().await?;
         self.change_while_offline(&disk, vec![move_to_group(&disk, storage)]).await
@@ -203,9 +207,7 @@ impl Client {
             _ => refusal,
         })?;
         if let Err(refusal) = self.set_witness(&id).await {
-            // A resource that is not the witness has no effect.
-            drop(self.remove_core_resource(&id, timeout).await);
-            return Err(refusal);
+            return Err(self.roll_back_core_resource(&id, refusal, timeout).await);
         }
         // The old witness votes until the new one does, so it still needs its resource.
         self.wait_for_votes(timeout).await?;

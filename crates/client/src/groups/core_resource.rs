@@ -8,7 +8,8 @@ use model::{Refusal, ResourceState, Value, Win32Code};
 use std::time::Duration;
 use tokio::time::{Instant, sleep};
 
-const RETRY_INTERVAL: Duration = Duration::from_millis(100);
+const RETRY_INTERVAL: Duration = Duration::from_millis(50);
+const RESTART_ACTION: &str = "RestartAction";
 
 pub(crate) struct CoreResourceSpec {
     pub(crate) type_name: &'static str,
@@ -43,12 +44,16 @@ impl Client {
             .to_string();
         match self.configure_core_resource(&id, spec, timeout).await {
             Ok(()) => Ok(id),
-            Err(refusal) => {
-                // The first error is the one to report, and `quorate resource list` shows a leftover.
-                drop(self.remove_core_resource(&id, timeout).await);
-                Err(refusal)
-            }
+            Err(refusal) => Err(self.roll_back_core_resource(&id, refusal, timeout).await),
         }
+    }
+
+    /// Removes a resource whose setup has failed with `cause`, and returns the error to report.
+    pub(crate) async fn roll_back_core_resource(&self, id: &str, mut cause: Refusal, timeout: Duration) -> Refusal {
+        let Err(failed) = self.remove_core_resource(id, timeout).await else { return cause };
+        cause.message =
+            format!("{}; its resource could not be deleted: {}", cause.message.trim_end_matches('.'), failed.message);
+        cause.next("quorate resource list")
     }
 
     async fn configure_core_resource(
@@ -67,6 +72,10 @@ impl Client {
         };
         let changes = properties.into_iter().map(change).collect();
         self.set_properties(Object::Resource(id), PropertyScope::Private, changes).await?;
+        // Without recovery at first, so that a mistyped setting does not send the core group from node to node.
+        let set_restart_action =
+            |value| self.set_property(Object::Resource(id), PropertyScope::Common, RESTART_ACTION, value);
+        set_restart_action(Some(Value::Dword(0))).await?;
         self.online_resource(id).await?;
         let is_settled = |state: ResourceState| matches!(state, ResourceState::Online | ResourceState::Failed);
         let resource = self.wait_for_resource(id, |resource| is_settled(resource.state()), timeout).await?;
@@ -75,7 +84,7 @@ impl Client {
                 let why = resource.status_text.trim_end_matches('.').to_owned();
                 Err(Refusal::new(Win32Code::ERROR_RESOURCE_FAILED, why))
             }
-            _ => Ok(()),
+            _ => set_restart_action(None).await.map(drop),
         }
     }
 
@@ -85,30 +94,25 @@ impl Client {
         Ok(sealed::to_text(&self.encrypt(&container, secret.as_bytes()).await?))
     }
 
-    /// Takes the resource offline and deletes it.
+    /// Takes the resource offline and deletes it. Waits while the cluster is restarting it or moving its group.
     pub(crate) async fn remove_core_resource(&self, resource: &str, timeout: Duration) -> Result<(), Refusal> {
         let deadline = Instant::now() + timeout;
         loop {
-            match self.try_remove_core_resource(resource, timeout).await {
-                // The cluster has restarted the failed resource in the meantime.
+            let removed = match self.offline_resource_with(resource, OfflineResourceFlags::default()).await {
+                // Functional level 1 refuses a failed resource, but no longer restarts it.
+                Ok(_) | Err(Refusal { code: Win32Code::ERROR_RESOURCE_FAILED, .. }) => {
+                    self.delete_resource(resource).await
+                }
+                refused => refused,
+            };
+            match removed {
                 Err(Refusal { code: Win32Code::ERROR_RESOURCE_ONLINE | Win32Code::ERROR_INVALID_STATE, .. })
                     if !self.is_planning() && Instant::now() < deadline =>
                 {
-                    sleep(RETRY_INTERVAL).await;
+                    sleep(RETRY_INTERVAL).await
                 }
-                result => return result,
+                result => return result.map(drop),
             }
         }
-    }
-
-    async fn try_remove_core_resource(&self, resource: &str, timeout: Duration) -> Result<(), Refusal> {
-        match self.offline_resource_with(resource, OfflineResourceFlags::default()).await {
-            Err(refusal) if refusal.code == Win32Code::ERROR_ACCESS_DENIED => return Err(refusal),
-            // It may be failed or stopping already. Otherwise the wait times out.
-            _ => {}
-        }
-        let is_settled = |state: ResourceState| matches!(state, ResourceState::Offline | ResourceState::Failed);
-        self.wait_for_resource(resource, |resource| is_settled(resource.state()), timeout).await?;
-        self.delete_resource(resource).await.map(drop)
     }
 }

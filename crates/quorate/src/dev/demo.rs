@@ -3,7 +3,7 @@
 use super::directory::DevCluster;
 use crate::exit_status::Failure;
 use crate::shell::shell_word;
-use client::{Client, Command, GroupView, Object, PropertyScope};
+use client::{Client, Command, GroupView, PropertyChange, PropertyScope};
 use model::GroupState;
 use model::{GroupId, NodeId, Refusal, ResourceId, Value, Version, Win32Code};
 use proto::command::types::{GroupCommand, ResourceCommand};
@@ -20,24 +20,32 @@ const GROUP_TYPE: u32 = 107;
 /// How long to wait for the demo. After that its current state is reported, and the cluster keeps trying.
 const ONLINE_TIMEOUT: Duration = Duration::from_secs(30);
 
-/// Creates any missing parts of the demo and, if it should be online, waits until it is. This repairs an interrupted
-/// start and keeps the user's later changes.
+/// Creates any missing parts of the demo in one change and, if it should be online, waits until it is. This keeps the
+/// user's later changes.
 pub(super) async fn ensure(client: &Client, cluster: &DevCluster, program: &Path) -> Result<GroupView, Failure> {
     let demo = &cluster.demo;
-    match client.group(&demo.group).await {
-        Ok(_) => {}
-        Err(refusal) if refusal.code == Win32Code::ERROR_GROUP_NOT_FOUND => create_group(client, cluster).await?,
+    let mut steps = match client.group(&demo.group).await {
+        Ok(_) => Vec::new(),
+        Err(refusal) if refusal.code == Win32Code::ERROR_GROUP_NOT_FOUND => group_steps(client, cluster).await?,
         Err(refusal) => return Err(refusal.into()),
-    }
+    };
     let created = match client.resource(&demo.resource).await {
         Ok(_) => false,
         Err(refusal) if refusal.code == Win32Code::ERROR_RESOURCE_NOT_FOUND => {
-            create_resource(client, cluster).await?;
+            steps.extend(resource_steps(client, cluster).await?);
             true
         }
         Err(refusal) => return Err(refusal.into()),
     };
-    set_command_line(client, cluster, program).await?;
+    // The binary may have moved since the last start. A value that is the same changes nothing.
+    let line = format!("{} demo-web --listen {}", shell_word(&program.display().to_string()), demo.address());
+    let changes = vec![change("CommandLine", Value::Sz(line)), change("CurrentDirectory", "/".into())];
+    steps.push(Command::Resource(ResourceCommand::SetProperties {
+        resource: demo.resource.clone(),
+        scope: PropertyScope::Private,
+        changes,
+    }));
+    client.execute_all(steps).await?;
     if created {
         client.online_group(&demo.group, None).await?;
     }
@@ -52,17 +60,17 @@ pub(super) async fn ensure(client: &Client, cluster: &DevCluster, program: &Path
     }
 }
 
-async fn create_group(client: &Client, cluster: &DevCluster) -> Result<(), Refusal> {
+async fn group_steps(client: &Client, cluster: &DevCluster) -> Result<Vec<Command>, Refusal> {
     let id = GroupId(cluster.demo.group.parse().map_err(|_| invalid_id(&cluster.demo.group))?);
     let owner = NodeId(client.status().await?.node_id);
     let create = GroupCommand::Create { id, name: GROUP.to_owned(), group_type: GROUP_TYPE, owner };
-    client.execute(&Command::Group(create)).await?;
-    let url = Value::Sz(cluster.demo.url());
-    client.set_property(Object::Group(&cluster.demo.group), PropertyScope::Private, "Url", Some(url)).await?;
-    Ok(())
+    let (group, changes) = (cluster.demo.group.clone(), vec![change("Url", Value::Sz(cluster.demo.url()))]);
+    Ok([create, GroupCommand::SetProperties { group, scope: PropertyScope::Private, changes }]
+        .map(Command::Group)
+        .into())
 }
 
-async fn create_resource(client: &Client, cluster: &DevCluster) -> Result<(), Refusal> {
+async fn resource_steps(client: &Client, cluster: &DevCluster) -> Result<Vec<Command>, Refusal> {
     let id = ResourceId(cluster.demo.resource.parse().map_err(|_| invalid_id(&cluster.demo.resource))?);
     let create = ResourceCommand::Create {
         id,
@@ -71,37 +79,21 @@ async fn create_resource(client: &Client, cluster: &DevCluster) -> Result<(), Re
         type_name: RESOURCE_TYPE.to_owned(),
         separate_monitor: false,
     };
-    client.execute(&Command::Resource(create)).await?;
+    let mut steps = vec![Command::Resource(create)];
     if client.cluster().await?.functional_level >= Version::THIRD.level.into() {
         // All nodes share this machine, so a frozen server would keep its port from the next owner.
-        let resource = Object::Resource(&cluster.demo.resource);
-        client.set_property(resource, PropertyScope::Common, "Freezable", Some(Value::Dword(0))).await?;
+        let (resource, changes) = (cluster.demo.resource.clone(), vec![change("Freezable", Value::Dword(0))]);
+        steps.push(Command::Resource(ResourceCommand::SetProperties {
+            resource,
+            scope: PropertyScope::Common,
+            changes,
+        }));
     }
-    Ok(())
+    Ok(steps)
 }
 
-/// Updates the command line, because the binary may have moved since the last start.
-async fn set_command_line(client: &Client, cluster: &DevCluster, program: &Path) -> Result<(), Refusal> {
-    let program_word = shell_word(&program.display().to_string());
-    let desired = [
-        ("CommandLine", format!("{program_word} demo-web --listen {}", cluster.demo.address())),
-        ("CurrentDirectory", "/".to_owned()),
-    ];
-    let object = Object::Resource(&cluster.demo.resource);
-    let current = client.properties(object, PropertyScope::Private).await?;
-    for (name, text) in desired {
-        let value = current.iter().find(|property| property.name == name).and_then(|property| property.value.clone());
-        let value = value.and_then(|value| proto::command::value_from_wire(value).ok());
-        let is_same = matches!(&value, Some(Value::Sz(old) | Value::ExpandSz(old)) if *old == text);
-        if !is_same {
-            let value = match value {
-                Some(Value::ExpandSz(_)) => Value::ExpandSz(text),
-                _ => Value::Sz(text),
-            };
-            client.set_property(object, PropertyScope::Private, name, Some(value)).await?;
-        }
-    }
-    Ok(())
+fn change(name: &str, value: Value) -> PropertyChange {
+    PropertyChange { name: name.into(), value: Some(value) }
 }
 
 fn invalid_id(text: &str) -> Refusal {
