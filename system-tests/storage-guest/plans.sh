@@ -1,6 +1,7 @@
 # shellcheck shell=dash
 # shellcheck source=system-tests/storage-guest/array.sh
-# The commands for disks and volumes as the web console runs them: first with --plan, then with its token.
+# The commands for disks and volumes as the web console runs them: first with --plan, then with its token. Also
+# kills those that make several changes.
 # Runs in the guest. A successful run ends with "ALL PASSED".
 . /array.sh
 
@@ -16,6 +17,14 @@ planned() {
     grep -q "$words" /q/plan || fail "the plan lacks \"$words\": $(cat /q/plan)"
     snapshot | cmp - /q/before || fail "the plan has changed something"
     must "$@" --if-unchanged "$(member token </q/plan)"
+}
+
+# killed SECONDS ARGUMENT...: returns when the last process of the command has ended.
+killed() {
+    seconds=$1
+    shift
+    begin "$* is killed after $seconds s"
+    timeout -s KILL "$seconds" quorate --cluster /q/n1/quorate.sock "$@" | cat
 }
 
 array 1
@@ -35,6 +44,16 @@ planned "have resumed" volume backup Volume1 off
 planned '"moves"' volume move Volume1
 await 60 "every node has the volume" has_everywhere
 planned '"deleted"' volume remove Volume1
+
+must export >/q/without
+must volume add "$id"
+must export >/q/with
+for delay in 0.05 0.1 0.2 0.3 0.5 0.8 1.3 2; do
+    if must export | cmp -s - /q/with; then killed $delay volume remove Volume1; else killed $delay volume add "$id"; fi
+    must export >/q/left
+    cmp -s /q/left /q/with || cmp -s /q/left /q/without || fail "half of the command is left: $(cat /q/left)"
+done
+cmp -s /q/left /q/without || must volume remove Volume1
 
 planned /srv/data role create application DB --command "sleep 1000" --disk "$id" --mount /srv/data
 on 1 grep -q ' /srv/data ' /proc/self/mountinfo || fail "the role has no disk"

@@ -76,6 +76,14 @@ impl Change {
     }
 }
 
+impl ChangedObject {
+    /// Returns whether this is a node that was added or evicted.
+    pub fn is_membership_change(&self) -> bool {
+        self.fate != Fate::Changed
+            && matches!(keys::classify_path(&self.path), keys::PathKind::Object { class: keys::NODES, .. })
+    }
+}
+
 /// Returns the configuration differences between two versions of the database. Leaves the `group` fields empty.
 pub fn changed_objects(before: &Hive, after: &Hive) -> Vec<ChangedObject> {
     let mut changed: Vec<ChangedObject> =

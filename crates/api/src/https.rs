@@ -1,7 +1,8 @@
 //! What the cluster database holds for the web console and the HTTP API over HTTPS.
 
-use crate::command::BatchStep;
-use model::Value;
+use crate::command::{BatchStep, Command, PropertyScope};
+use crate::history::{ChangedObject, ChangedValue, Fate};
+use model::{Hive, Value, fold};
 
 pub const KEY: &str = "WebConsole";
 /// Key with one subkey for each recent request that had an idempotency key.
@@ -10,6 +11,8 @@ pub const IDEMPOTENCY_KEYS: &str = "WebConsoleRequests";
 pub const LOGOUTS: &str = "WebConsoleLogouts";
 /// Name of the validation check.
 pub const CHECK: &str = "https";
+/// The value by which the history says whether HTTPS is on.
+pub const ENABLED: &str = "Enabled";
 
 /// Certificates and keys are in PEM format. All keys are [sealed](crate::sealed) for the cluster name resource.
 #[derive(Clone, PartialEq, Eq, Debug, Default)]
@@ -61,4 +64,37 @@ impl HttpsSettings {
         let values = values.map(|(name, value)| BatchStep::SetValue { name: name.into(), value });
         [BatchStep::CreateKey { path: KEY.into() }].into_iter().chain(values).collect()
     }
+}
+
+pub fn changes_settings(command: &Command) -> bool {
+    crate::record::writes_key(command, |path| fold::equals(path.trim_matches('\\'), KEY))
+}
+
+/// Compares the settings in two versions of the database. The keys are left out, so that the history keeps no old ones.
+pub fn changed_settings(before: &Hive, after: &Hive) -> Option<ChangedObject> {
+    let [before, after] = [before, after].map(|hive| {
+        let settings = HttpsSettings::read(|name| hive.value(KEY, name).cloned());
+        let text = |text: String| (!text.is_empty()).then_some(Value::Sz(text));
+        [
+            (ENABLED, Some(Value::Dword(settings.is_enabled().into()))),
+            ("Port", Some(Value::Dword(settings.port.into()))),
+            ("Names", Some(Value::MultiSz(settings.names))),
+            ("Certificate", text(settings.certificate)),
+            ("CaCertificate", text(settings.ca_certificate)),
+        ]
+    });
+    let changed = before.into_iter().zip(after).filter(|(before, after)| before != after);
+    let values = Vec::from_iter(changed.map(|((name, before), (_, after))| ChangedValue {
+        scope: PropertyScope::Common,
+        name: name.into(),
+        before,
+        after,
+    }));
+    (!values.is_empty()).then(|| ChangedObject {
+        path: KEY.into(),
+        name: "HTTPS".into(),
+        group: String::new(),
+        fate: Fate::Changed,
+        values,
+    })
 }

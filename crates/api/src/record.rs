@@ -57,21 +57,25 @@ pub fn resource_of(path: &str) -> Option<&str> {
 }
 
 pub fn changes_a_record(command: &Command) -> bool {
-    let Command::Registry(command) = command else { return false };
-    let is_record = |path: &str| {
+    writes_key(command, |path| {
         RecordKind::of(path).is_some() || CLASSES.iter().any(|class| equals(path.trim_matches('\\'), class))
-    };
+    })
+}
+
+/// Returns whether a registry command creates, changes or deletes a key whose path matches.
+pub(crate) fn writes_key(command: &Command, matches: impl Fn(&str) -> bool) -> bool {
+    let Command::Registry(command) = command else { return false };
     match command {
         RegistryCommand::CreateKey { path }
         | RegistryCommand::DeleteKey { path, .. }
         | RegistryCommand::SetValue { path, .. }
-        | RegistryCommand::DeleteValue { path, .. } => is_record(path),
+        | RegistryCommand::DeleteValue { path, .. } => matches(path),
         RegistryCommand::Batch { root, steps } => {
-            let selects_record = |step: &BatchStep| match step {
-                BatchStep::CreateKey { path } | BatchStep::DeleteKey { path } => is_record(&join(root, path)),
+            let selects_key = |step: &BatchStep| match step {
+                BatchStep::CreateKey { path } | BatchStep::DeleteKey { path } => matches(&join(root, path)),
                 _ => false,
             };
-            is_record(root) || steps.iter().any(selects_record)
+            matches(root) || steps.iter().any(selects_key)
         }
         RegistryCommand::SetSecurity { .. } => false,
     }

@@ -61,6 +61,8 @@ pub enum Feature {
     TokenExpiry,
     /// The record of a database has the details of its replicas' reports, and decides on them (policies 35.9 to 35.15).
     ReplicaDetails,
+    /// The history has added and evicted nodes, and the settings of HTTPS (policies 29.7).
+    IdentityHistory,
 }
 
 impl Feature {
@@ -80,7 +82,8 @@ impl Feature {
             | Feature::RestartHealthGate
             | Feature::SecretsInTransactions
             | Feature::TokenExpiry
-            | Feature::ReplicaDetails => Version::FOURTH,
+            | Feature::ReplicaDetails
+            | Feature::IdentityHistory => Version::FOURTH,
         }
     }
 }

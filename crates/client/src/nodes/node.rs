@@ -3,7 +3,7 @@
 use crate::Client;
 use crate::connection::rpc;
 use crate::request::plan::cannot_be_planned;
-use crate::request::{FirstSent, decode_reply, new_request_id};
+use crate::request::{FirstSent, decode_reply};
 use bytes::Bytes;
 use model::flags::{DrainFlags, ResumeFailback};
 use model::{Refusal, Win32Code};
@@ -81,7 +81,7 @@ impl Client {
         if let (true, Change::Evict(node)) = (self.is_planning(), &change) {
             return self.suppose(Supposed::Evict(node.clone())).await.map(|_| Membership::default());
         }
-        let request_id = request_id_to_wire(new_request_id());
+        let request_id = request_id_to_wire(self.next_request_id());
         let reason = reason_to_wire(self.reason.as_ref());
         let first_sent = FirstSent::now();
         let request = ChangeMembershipRequest { request_id, change: Some(change), reason, asked_ms_ago: 0 };

@@ -82,6 +82,9 @@ fn merge_actions(changes: Vec<Change>) -> Vec<Change> {
 
 /// Returns the net effect of consecutive changes, or `None` if they have none.
 pub fn merge_changes(changes: &[Change]) -> Option<Change> {
+    if let [only] = changes {
+        return Some(only.clone());
+    }
     let (mut objects, mut indexes) = (Vec::<Option<ChangedObject>>::new(), HashMap::new());
     for object in changes.iter().flat_map(|change| &change.objects) {
         let index = *indexes.entry(&object.path).or_insert(objects.len());
@@ -93,10 +96,10 @@ pub fn merge_changes(changes: &[Change]) -> Option<Change> {
     }
     let (last, is_cut) = (changes.last()?, changes.iter().any(|change| change.is_cut));
     let has_effect = |object: &ChangedObject| is_cut || object.fate != Fate::Changed || !object.values.is_empty();
-    let objects = Vec::from_iter(objects.into_iter().flatten().filter(|it| changes.len() == 1 || has_effect(it)));
+    let objects = Vec::from_iter(objects.into_iter().flatten().filter(has_effect));
     let mut to_restart = Vec::new();
     for name in changes.iter().flat_map(|change| &change.to_restart) {
-        if changes.len() == 1 || !to_restart.contains(name) {
+        if !to_restart.contains(name) {
             to_restart.push(name.clone());
         }
     }

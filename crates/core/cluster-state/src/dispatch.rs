@@ -10,7 +10,7 @@ use model::Refused;
 impl Apply<'_> {
     pub(crate) fn apply_member(&mut self, command: &MemberCommand) -> Result<Reply, Refused> {
         match command {
-            MemberCommand::Add(node) => self.add_node(node),
+            MemberCommand::Add(node) => self.change_membership(|apply| apply.add_node(node)),
             MemberCommand::Join {
                 node,
                 incarnation,
@@ -61,7 +61,7 @@ impl Apply<'_> {
             MemberCommand::MissingVolumes { node, incarnation, missing } => {
                 self.set_missing_volumes(*node, *incarnation, missing)
             }
-            MemberCommand::Evict { node } => self.evict_node(node),
+            MemberCommand::Evict { node } => self.change_membership(|apply| apply.evict_node(node)),
             MemberCommand::WitnessLatency { ms } => self.set_witness_latency(*ms),
             MemberCommand::Rejoin(rejoin) => self.rejoin_node(rejoin),
             MemberCommand::Thawed(thawed) => self.record_survived_pause(*thawed),

@@ -7,8 +7,8 @@ use crate::outcome::Level;
 use crate::outcome::Reply;
 use crate::state::State;
 use api::history::{Change, ChangedObject, Fate, changed_objects};
-use api::keys;
 use api::record::{self, RecordKind, changed_records};
+use api::{https, keys};
 use imbl::Vector;
 use model::message;
 use model::{Feature, GroupId, Hive, Refused, ResourceId, Version};
@@ -73,6 +73,11 @@ impl State {
         (self.version() >= Version::SECOND && command.is_configuration())
             || (self.version() >= Version::THIRD && is_batch_on_class)
             || self.is_record_change(command)
+            || self.is_https_change(command)
+    }
+
+    fn is_https_change(&self, command: &Command) -> bool {
+        self.supports(Feature::IdentityHistory) && https::changes_settings(command)
     }
 
     pub(crate) fn is_record_change(&self, command: &Command) -> bool {
@@ -115,7 +120,25 @@ impl Apply<'_> {
             changed.extend(records);
         }
         self.reconsider_failures(&changed);
+        if self.state.is_https_change(command) {
+            changed.extend(https::changed_settings(&before.hive, &after));
+        }
         self.push_history(changed);
+        Ok(reply)
+    }
+
+    /// Adds or evicts a node, and records that in the history (policies 29.7).
+    pub(crate) fn change_membership(
+        &mut self,
+        change: impl FnOnce(&mut Self) -> Result<Reply, Refused>,
+    ) -> Result<Reply, Refused> {
+        let before = self.state.hive.clone();
+        let reply = change(self)?;
+        if self.state.supports(Feature::IdentityHistory) {
+            let mut changed = changed_objects(&before, &self.state.hive);
+            changed.retain(ChangedObject::is_membership_change);
+            self.push_history(changed);
+        }
         Ok(reply)
     }
 

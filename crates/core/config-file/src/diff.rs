@@ -27,6 +27,7 @@ pub(crate) const DERIVED_VALUES: &[(&str, &str)] = &[
     ("", keys::WITNESS_PLACES),
     ("", keys::WITNESS_LATENCY),
     (keys::RESOURCES, keys::FLAGS),
+    (keys::NODES, keys::STORAGE),
     (keys::AFFINITY_RULES, keys::ID),
     (keys::GROUPS, "CCFEpoch"),
     (keys::GROUPS, "CCFEpochHigh"),
@@ -75,6 +76,9 @@ pub fn difference(before: &Hive, after: &Hive) -> Vec<ChangedObject> {
 }
 
 pub(crate) fn kind_name(path: &str) -> &'static str {
+    if path == api::https::KEY {
+        return "web console";
+    }
     RecordKind::of(path).map_or_else(|| kind_of(class_and_key(path).0).name(), RecordKind::name)
 }
 
@@ -210,7 +214,9 @@ impl<'a> DiffFormatter<'a> {
                 false => {
                     let shown = display_value(&write(&value, resolved.expected).0);
                     Some(DisplayedValue {
-                        text: describe_access(&resolved.name, &value).unwrap_or(shown.text),
+                        text: describe_access(&resolved.name, &value)
+                            .or_else(|| describe_certificate(&value))
+                            .unwrap_or(shown.text),
                         ..shown
                     })
                 }
@@ -262,6 +268,10 @@ fn describe_access(name: &str, value: &Value) -> Option<String> {
         access::Kind::Deny => format!("{} blocked", entry.sid),
     };
     Some(format!("[{}]", Vec::from_iter(list.entries().iter().map(describe)).join(", ")))
+}
+
+fn describe_certificate(value: &Value) -> Option<String> {
+    matches!(value, Value::Sz(text) if text.starts_with("-----BEGIN CERTIFICATE-----")).then(|| "(certificate)".into())
 }
 
 fn display_value(tree: &Tree) -> DisplayedValue {

@@ -9,6 +9,7 @@ use crate::relations;
 use crate::stored::{NameIndex, class_and_key, kind_of, list, objects};
 use api::command::PropertyScope;
 use api::history::{Change, ChangedObject, ChangedValue, Fate, name_of};
+use api::https;
 use api::keys::{self, PARAMETERS};
 use api::new_ids::{renumbered, replace_ids};
 use api::record::{RecordKind, resource_of};
@@ -33,9 +34,6 @@ pub fn revert_change(
 ) -> Result<Hive, Refusal> {
     let Some(at) = changes.iter().position(|change| change.number == number) else {
         let message = match (changes.first(), changes.last()) {
-            (Some(first), Some(last)) if (first.number..last.number).contains(&number) => {
-                format!("Change {number} is only a step of a command, and has no entry of its own in the history")
-            }
             (Some(first), Some(last)) => {
                 format!(
                     "There is no change {number}: the history has the changes from {} to {}",
@@ -54,6 +52,7 @@ pub fn revert_change(
     let later = &changes[at + 1..];
     let names = NameIndex::of(current);
     let change = &with_present_ids(change, later, &names);
+    check_identity_is_unchanged(change)?;
     check_no_token_is_revived(change)?;
     check_no_witness_is_replaced(change)?;
     let mut reverter = Reverter { current, names, hive: current.clone(), later, number };
@@ -78,7 +77,8 @@ pub fn revert_change(
 /// that the change itself created are left out, so that their successors are not deleted.
 fn with_present_ids(change: &Change, later: &[Change], names: &NameIndex) -> Change {
     let is_created = |path: &str| change.objects.iter().any(|it| it.fate == Fate::Made && it.path == path);
-    let deleted = later.iter().flat_map(|later| &later.objects).filter(|object| object.fate == Fate::Deleted);
+    let deleted = later.iter().flat_map(|later| &later.objects);
+    let deleted = deleted.filter(|object| object.fate == Fate::Deleted && !object.is_membership_change());
     let successor = |object: &ChangedObject| {
         let (class, old) = class_and_key(&object.path);
         Some((fold(old), names.id(class, &object.name).filter(|_| !is_created(&object.path))?.to_owned()))
@@ -91,6 +91,26 @@ fn with_present_ids(change: &Change, later: &[Change], names: &NameIndex) -> Cha
         values.flat_map(Value::texts_mut).for_each(|text| *text = replace_ids(text, &ids));
     }
     change
+}
+
+/// Membership involves the machine itself, and the history has none of the keys for HTTPS.
+fn check_identity_is_unchanged(change: &Change) -> Result<(), Refusal> {
+    for object in &change.objects {
+        let enabled = object.values.iter().find(|value| value.name == https::ENABLED).and_then(|it| it.after.as_ref());
+        let (what, next) = match (object.fate, enabled) {
+            (Fate::Made, _) if object.is_membership_change() => {
+                ("added a node", format!("node evict {}", shell_word(&object.name)))
+            }
+            _ if object.is_membership_change() => ("evicted a node", "node add --help".into()),
+            _ if object.path != https::KEY => continue,
+            (_, Some(Value::Dword(0))) => ("turned HTTPS off", "web enable".into()),
+            (_, Some(_)) => ("turned HTTPS on", "web disable".into()),
+            (_, None) => ("changed the settings of HTTPS", "web enable --help".into()),
+        };
+        let message = format!("Change {} {what}, which a revert cannot undo", change.number);
+        return Err(Refusal::new(Win32Code::ERROR_NOT_SUPPORTED, message).next(format!("quorate {next}")));
+    }
+    Ok(())
 }
 
 /// A token is revoked because somebody else may have it, and its name and expiry are deleted with it.

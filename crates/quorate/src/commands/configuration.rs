@@ -129,6 +129,17 @@ async fn latest_change(session: &Session<'_>) -> Result<Option<u64>, Failure> {
     Ok(changes.iter().rev().find(is_visible).map(|change| change.number))
 }
 
+/// Returns the history by command, or request by request if `number` is one of a command's earlier requests. Programs
+/// and older releases show those numbers.
+async fn history_with(session: &Session<'_>, number: u64) -> Result<Vec<Change>, Refusal> {
+    let commands = session.client.history(0).await?;
+    if commands.iter().any(|change| change.number == number) {
+        Ok(commands)
+    } else {
+        session.client.changes(0, 0).await
+    }
+}
+
 /// Refusal codes caused by the content of a file rather than by the state of the cluster.
 const INVALID_FILE_CODES: &[Win32Code] = &[
     Win32Code::ERROR_INVALID_PARAMETER,
@@ -171,7 +182,7 @@ impl Source {
         let base_change = session.client.changes(0, 1).await?.last().map_or(0, |change| change.number);
         let changes = match self {
             Source::File { .. } => Vec::new(),
-            Source::Change(_) => session.client.history(0).await?,
+            Source::Change(number) => history_with(session, *number).await?,
         };
         let current = session.client.configuration().await?;
         let owner = NodeId(session.client.status().await?.node_id);

@@ -67,23 +67,37 @@ fn command_that_waits_between_its_changes_has_one_entry() {
     let dir = tempfile::tempdir().unwrap();
     let services = bootstrap(dir.path(), 2);
     let sh = Shell(&services);
-    // The cluster also records the networks that it finds.
-    let entries = || {
-        let all = sh.json("quorate history --limit 0").as_array().unwrap().clone();
-        Vec::from_iter(all.into_iter().filter(|entry| entry.to_string().contains("Witness")))
-    };
+    let entries = |limit: u32| sh.json(&format!("quorate history --limit {limit}")).as_array().unwrap().clone();
+    let before = entries(0).len();
     for (count, name) in [(1, "first"), (2, "second")] {
         let command = format!("quorate quorum set --file-share {}", dir.path().join(name).display());
         sh.fails(&command, "cannot be the witness");
         std::fs::create_dir(dir.path().join(name)).unwrap();
         sh.ok(&command);
-        assert_eq!(entries().len(), count, "{}", sh.ok("quorate history"));
+        assert_eq!(entries(0).len(), before + count, "{}", sh.ok("quorate history"));
+        assert_eq!(entries(1), entries(0)[before + count - 1..]);
     }
     let first = format!("quorate quorum set --file-share {}", dir.path().join("first").display());
-    sh.fails(&format!("quorate revert {}", entries()[1]["number"]), &first);
-    sh.fails(&format!("quorate revert {}", entries()[0]["number"]), "quorate quorum set --none");
+    sh.fails("quorate revert last", &first);
+    sh.fails(&format!("quorate revert {}", entries(0)[before]["number"]), "quorate quorum set --none");
     sh.ok("quorate quorum set --none");
-    assert_eq!(entries().len(), 3);
+    assert_eq!(entries(0).len(), before + 3);
+    let step = entries(0)[before]["number"].as_u64().unwrap() + 1;
+    sh.prints(&format!("quorate revert {step}"), "no longer in effect");
+}
+
+#[test]
+fn membership_is_in_the_history_but_is_not_reverted() {
+    let dir = tempfile::tempdir().unwrap();
+    let services = bootstrap(dir.path(), 3);
+    let sh = Shell(&services);
+    sh.prints("quorate history n3", "+ node n3");
+    sh.fails("quorate revert last", "quorate node evict n3");
+    let before = sh.json("quorate history").as_array().unwrap().len();
+    sh.ok("quorate node evict n3 --reason retired");
+    assert_eq!(sh.json("quorate history").as_array().unwrap().len(), before + 1);
+    sh.prints("quorate history --limit 1", "retired");
+    sh.fails("quorate revert last", "evicted a node");
 }
 
 #[test]

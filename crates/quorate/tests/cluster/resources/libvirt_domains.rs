@@ -1,6 +1,6 @@
 //! Takes domains over from a fake libvirt (`virsh.sh`), and gives them back. `system-tests/libvirt` covers the real one.
 
-use crate::support::{DevCluster, stderr, stdout};
+use crate::support::{DevCluster, command, program, stderr, stdout};
 use std::fs;
 use std::path::PathBuf;
 use std::process::Output;
@@ -94,6 +94,27 @@ fn refused_or_failed_takeover_leaves_the_domain_as_it_was() {
     node.refuses(TAKE_OVER, "disk.raw is not on storage that the cluster can fence");
     fs::remove_file(node.file("defined.xml")).unwrap();
     node.refuses(TAKE_OVER, "has no domain web");
+}
+
+#[test]
+fn killed_takeover_leaves_the_domain_to_the_cluster_or_to_libvirt() {
+    let node = Node::start();
+    let (nothing, started) = (node.ok("export"), std::time::Instant::now());
+    node.ok(&format!("{TAKE_OVER} --offline"));
+    let (seconds, all) = (started.elapsed().as_secs_f64(), node.ok("export"));
+    let mut random = fastrand::Rng::with_seed(59);
+    for _ in 0..8 {
+        if node.ok("export") == all {
+            node.ok("domain release web");
+        }
+        node.write("defined.xml", XML);
+        let mut killed = command("timeout".as_ref());
+        killed.args(["--signal=KILL", &format!("{:.3}", 0.001 + seconds * random.f64())]).arg(program());
+        killed.args(TAKE_OVER.split(' ')).arg("--offline").env("QUORATE_CLUSTER", node.file("dev"));
+        // The output ends when the last process of the command has.
+        killed.env("PATH", &node.path).output().unwrap();
+        assert_eq!(&node.ok("export"), if node.file("defined.xml").exists() { &nothing } else { &all });
+    }
 }
 
 #[test]

@@ -20,7 +20,9 @@ fn login_is_valid_on_every_node_until_https_is_turned_off() {
 
     https.services.json(1, &["web", "disable"]);
     https.expect(0, "GET /cluster");
+    assert_eq!(https.services.refused(1, &["revert", "last"])["next"], "quorate web enable");
     https.services.json(1, &["web", "enable"]);
+    assert_eq!(https.services.refused(1, &["revert", "last"])["next"], "quorate web disable");
     assert_eq!(post(1, "/life", &challenge).0, 401, "the CA and the port have stayed, but the session has ended");
 }
 
@@ -28,9 +30,12 @@ fn login_is_valid_on_every_node_until_https_is_turned_off() {
 fn port_that_is_taken_changes_nothing() {
     let Some(https) = Https::start(1) else { return };
     let taken = TcpListener::bind(free_address()).unwrap();
+    let history = https.services.json(1, &["history"]);
+    assert!(history.to_string().contains("HTTPS") && !history.to_string().contains("SessionKey"), "{history}");
     let refusal =
         https.services.refused(1, &["web", "enable", "--port", &taken.local_addr().unwrap().port().to_string()]);
     assert!(refusal["message"].as_str().unwrap().contains("Address already in use"), "{refusal}");
+    assert_eq!(https.services.json(1, &["history"]), history);
     https.expect(200, "GET /cluster");
 }
 
