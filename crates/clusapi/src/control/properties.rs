@@ -4,9 +4,8 @@ use super::call::{Call, Output};
 use crate::boundary::Win32Result;
 use crate::properties::encoding::{self, Selection};
 use client::PropertyScope::{self, Common, Private};
-use client::{PropertyChange, PropertyView, Reply};
+use client::{Object, PropertyChange, PropertyView, Reply};
 use model::fold;
-use model::property::{FAILOVER_LIMITS, RESTART_LIMITS, RETRY_PERIOD};
 use proto::command::value_from_wire;
 
 macro_rules! answers {
@@ -41,19 +40,16 @@ fn list(call: &Call<'_>, scope: PropertyScope, selection: Selection) -> Win32Res
 
 fn set(call: &Call<'_>, scope: PropertyScope) -> Win32Result<Output> {
     let mut changes = encoding::parse_changes(call.input)?;
-    if scope == Common && changes.iter().any(is_limit) && !changes.iter().all(is_limit) {
+    if changes.len() > 1 && matches!(call.object, Object::Group(_) | Object::Resource(_)) {
         let views = call.query(async |client| client.properties(call.object, scope).await)?;
-        drop_written_back_limits(&mut changes, &views);
+        drop_written_back_defaults(&mut changes, &views);
     }
     call.change(async |client| client.set_properties(call.object, scope, changes).await).map(Output::Empty)
 }
 
-fn is_limit(change: &PropertyChange) -> bool {
-    RESTART_LIMITS.iter().chain(&FAILOVER_LIMITS).chain(&[RETRY_PERIOD]).any(|limit| fold::equals(limit, &change.name))
-}
-
-/// Many programs read all properties, change one, and write the whole list back. That must not set the limits.
-fn drop_written_back_limits(changes: &mut Vec<PropertyChange>, views: &[PropertyView]) {
+/// Many programs read all properties, change one, and write the whole list back. That must not pin the values that
+/// follow from others, such as the mask of an address, nor set the limits that turn the retries off.
+fn drop_written_back_defaults(changes: &mut Vec<PropertyChange>, views: &[PropertyView]) {
     let is_listed = |view: &PropertyView| changes.iter().any(|change| fold::equals(&change.name, &view.name));
     if !views.iter().all(|view| view.read_only || is_listed(view)) {
         return;
@@ -62,7 +58,7 @@ fn drop_written_back_limits(changes: &mut Vec<PropertyChange>, views: &[Property
         let view = views.iter().find(|view| view.is_default && fold::equals(&change.name, &view.name));
         view.and_then(|view| value_from_wire(view.value.clone()?).ok()).is_some_and(|it| change.value == Some(it))
     };
-    changes.retain(|change| !is_limit(change) || !keeps_default(change));
+    changes.retain(|change| !keeps_default(change));
 }
 
 /// Fails exactly when setting the properties would. Properties that would only take effect at the next start are valid.

@@ -195,7 +195,7 @@ fn dns_name(call: &Call<'_>) -> Win32Result<Output> {
     let server = call.query(async |client| client.name_server().await)?;
     let property = |name: &str| encoding::find_string(&properties, name);
     let fqdn = NetworkNames::read(property).map(|names| names.with_default_domain(server.domain()).fqdn());
-    Ok(Output::text(&fqdn.or_else(|| property("DnsName")).unwrap_or_default()))
+    Ok(Output::text(&fqdn.unwrap_or_default()))
 }
 
 /// Returns the maintenance mode, in the extended form if the buffer is large enough.

@@ -19,7 +19,7 @@ impl NetworkNames {
             let (host, domain) = name.split_once('.').unwrap_or((name, ""));
             (host.to_owned(), domain.to_owned())
         };
-        let name = property("Name")?;
+        let name = property("Name").or_else(|| property("DnsName"))?;
         let (host, domain) = split(&property("DnsName").unwrap_or_else(|| name.clone()));
         let domain = property("DnsSuffix").unwrap_or(domain);
         Some(NetworkNames { name: split(&name).0, host, domain })
@@ -72,6 +72,7 @@ mod tests {
         assert_eq!(names(&[("Name", "SHOP.example.org"), ("DnsName", "")]), shop("SHOP", "example.org"));
         assert_eq!(names(&[("Name", "SHOP"), ("DnsName", "shop"), ("DnsSuffix", "x.org")]), shop("shop", "x.org"));
         assert_eq!(names(&[("Name", "SHOP"), ("DnsName", "shop.x.org")]), shop("shop", "x.org"));
-        assert_eq!(names(&[("Name", ""), ("DnsName", "shop")]), None);
+        assert_eq!(names(&[("Name", ""), ("DnsName", "SHOP")]), shop("SHOP", ""));
+        assert_eq!(names(&[("Name", ""), ("DnsName", "")]), None);
     }
 }

@@ -105,7 +105,7 @@ impl State {
     }
 
     /// Resolves an object of any kind that has properties. For the cluster, `name` is ignored.
-    pub(crate) fn resolve_object(&self, kind: ObjectKind, name: &str) -> Result<Object, Refused> {
+    pub fn resolve_object(&self, kind: ObjectKind, name: &str) -> Result<Object, Refused> {
         match kind {
             ObjectKind::Cluster => Ok(Object::Cluster),
             ObjectKind::Node => self.resolve_node(name).map(Object::Node),

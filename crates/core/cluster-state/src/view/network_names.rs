@@ -29,12 +29,12 @@ impl State {
         self.network_names_of(*all.find(|id| self.is_network_name(**id))?)
     }
 
-    fn network_names_of(&self, name: ResourceId) -> Option<NetworkNames> {
+    pub(super) fn network_names_of(&self, name: ResourceId) -> Option<NetworkNames> {
         let names = NetworkNames::read(|property| self.private_sz(name, property))?;
         Some(names.with_default_domain(self.name_server().domain()))
     }
 
-    fn is_network_name(&self, resource: ResourceId) -> bool {
+    pub(super) fn is_network_name(&self, resource: ResourceId) -> bool {
         fold::equals(&self.config.resource(resource).type_name, NETWORK_NAME)
     }
 
@@ -75,8 +75,11 @@ impl State {
 
     /// Returns the address that an address resource serves: the static one, or the last one from DHCP.
     pub(crate) fn effective_address(&self, id: ResourceId) -> String {
-        let is_leased = self.explicit_private(id, "EnableDhcp") == Some(&Value::Dword(1));
-        self.private_sz(id, if is_leased { "DhcpAddress" } else { "Address" }).unwrap_or_default()
+        self.private_sz(id, if self.uses_dhcp(id) { "DhcpAddress" } else { "Address" }).unwrap_or_default()
+    }
+
+    pub(super) fn uses_dhcp(&self, id: ResourceId) -> bool {
+        self.explicit_private(id, "EnableDhcp") == Some(&Value::Dword(1))
     }
 
     /// Adds a Network Name's addresses to the properties that its resource host receives.

@@ -34,18 +34,16 @@ impl State {
     /// Lists an object's properties in one scope: first those of the property table in its order, then custom ones by
     /// name. `name` is the object's name or id, and is ignored for the cluster.
     pub fn properties(&self, kind: ObjectKind, name: &str, scope: PropertyScope) -> Result<Vec<PropertyView>, Refused> {
-        let object = self.resolve_object(kind, name)?;
-        let path = match scope {
-            PropertyScope::Common => object.path(),
-            PropertyScope::Private => object.parameters_path(),
-        };
-        let key = self.hive.key(&path);
+        Ok(self.properties_of(&self.resolve_object(kind, name)?, scope))
+    }
+
+    pub(crate) fn properties_of(&self, object: &Object, scope: PropertyScope) -> Vec<PropertyView> {
+        let key = self.hive.key(&object.properties_path(scope));
         let table: Vec<&'static Property> = match scope {
-            PropertyScope::Common => self.common_rows(&object).collect(),
-            PropertyScope::Private => self.private_rows(&object).collect(),
+            PropertyScope::Common => self.common_rows(object).collect(),
+            PropertyScope::Private => self.private_rows(object).collect(),
         };
-        let mut listed: Vec<PropertyView> =
-            table.iter().map(|row| self.property_of(&object, scope, key, row)).collect();
+        let mut listed: Vec<PropertyView> = table.iter().map(|row| self.property_of(object, scope, key, row)).collect();
         let is_listed = |name: &str| table.iter().any(|row| model::fold::equals(row.name, name));
         if scope == PropertyScope::Private {
             let values = key.into_iter().flat_map(|key| key.values());
@@ -54,7 +52,11 @@ impl State {
                 listed.push(PropertyView { name, value, is_default: false, access: Access::ReadWrite, row: None });
             }
         }
-        Ok(listed)
+        if let (Object::Resource(id), PropertyScope::Private) = (object, scope) {
+            let is_free = |view: &PropertyView| key.is_none_or(|key| key.value(&view.name).is_none());
+            listed.extend(self.replica_properties(*id).into_iter().flatten().filter(is_free));
+        }
+        listed
     }
 
     /// Returns the given common properties of an existing object, in the order of `rows`.
@@ -77,6 +79,13 @@ impl State {
         // For a read-only property the computed value wins, because the hive may store it in another form.
         let known = if row.access == Access::ReadOnly { computed.or(stored) } else { stored.or(computed) };
         let value = known.unwrap_or_else(|| self.default_of(object, scope, row));
+        let effective = match (object, scope) {
+            (Object::Resource(id), PropertyScope::Private) if value == property::default_value(row) => {
+                self.effective_private(*id, row.name)
+            }
+            _ => None,
+        };
+        let (value, is_default) = effective.map_or((value, is_default), |value| (value, true));
         PropertyView { name: row.name.into(), value, is_default, access: row.access, row: Some(row) }
     }
 
@@ -111,8 +120,8 @@ impl State {
         objects.into_iter().find_map(|object| self.hive.key(&object.parameters_path())?.value(name))
     }
 
-    /// Returns the value of an unset property: the type's value for a resource's private properties and timeouts, else
-    /// the table's default.
+    /// Returns the value of an unset property: the type's value for a resource's private properties and timeouts, the
+    /// group's for its persistent state, else the table's default.
     fn default_of(&self, object: &Object, scope: PropertyScope, row: &Property) -> Value {
         let from_type = || {
             let Object::Resource(id) = object else {
@@ -122,6 +131,9 @@ impl State {
             match (scope, row.name) {
                 (PropertyScope::Common, "PendingTimeout") => Some(Value::Dword(resource.pending_timeout_ms)),
                 (PropertyScope::Common, "DeadlockTimeout") => Some(Value::Dword(resource.deadlock_timeout_ms)),
+                (PropertyScope::Common, "PersistentState") => {
+                    Some(Value::Dword(self.config.group(resource.group).persistent_online.into()))
+                }
                 (PropertyScope::Common, _) => None,
                 (PropertyScope::Private, name) => {
                     let of_type = Object::ResourceType(resource.type_name.clone());
@@ -137,10 +149,6 @@ impl State {
         let text = |text: &str| Some(Value::Sz(text.into()));
         match (object, name) {
             (Object::Node(id), "NodeName") => text(&self.config.node(*id).name),
-            (Object::Node(id), "DynamicWeight") => {
-                let weight = self.hive.value(&object.path(), "NodeWeight").cloned().unwrap_or(Value::Dword(1));
-                Some(weight).filter(|_| self.config.nodes.contains_key(id))
-            }
             // Capped at the cluster's level: clients compare the two, and must not see an upgrade before the level is
             // raised.
             (Object::Node(id), "NodeHighestVersion") => {
@@ -192,6 +200,7 @@ impl State {
             }
             (Object::Cluster, "ClusterFunctionalLevel") => Some(Value::Dword(self.version().level.into())),
             (Object::Cluster, "ClusterUpgradeVersion") => Some(Value::Dword(self.version().revision.into())),
+            (Object::Cluster, "SharedVolumesRoot") => text(model::SHARED_VOLUMES_ROOT),
             (Object::Cluster, "MixedMode") => Some(Value::Dword(self.is_mixed().into())),
             (Object::ResourceType(name), "Name") => {
                 text(&self.config.types.get(&model::fold::fold(name))?.display_name)

@@ -5,9 +5,18 @@
 use crate::built_in::BuiltInType;
 use crate::leftover::{Leftover, LeftoverRule};
 use model::Version;
+use model::property::Property;
+use model::property::row::{qword, text};
 
 pub const PRIMARY_TYPE: BuiltInType = role("Primary Role", "primary-role");
 pub const STANDBY_TYPE: BuiltInType = role("Standby Role", "standby-role");
+
+/// Every copy of a replicated resource has these private properties, whatever its type.
+pub const REPLICA_ROLE: Property = text("ReplicaRole", "Primary, Standby, Joining or Stopped").read_only();
+pub const REPLICA_LAG: Property =
+    qword("ReplicaLag", u64::MAX, "how much of the primary's log it lacks; all bits set if that is unknown")
+        .unit("bytes")
+        .read_only();
 
 const fn role(name: &'static str, implementation: &'static str) -> BuiltInType {
     BuiltInType {

@@ -1,9 +1,12 @@
 //! The latest applied state and Raft status, which the event loop publishes atomically for all readers.
 
+use api::keys::Object;
 use cluster_state::State;
 use cluster_state::command::HostInfo;
+use cluster_state::view::properties::PropertyView;
 use consensus::io::Status;
 use model::NodeId;
+use model::Value;
 use model::VoterId;
 use node::Node;
 use std::collections::BTreeSet;
@@ -62,6 +65,33 @@ impl PublishedState {
             Some(of) => Some(of.node),
             None => Some(voter.node).filter(|_| !voter.is_extra()),
         })
+    }
+
+    /// Returns the property that says whether a node or the cluster's witness votes. The voters are part of the Raft
+    /// configuration, not of the state.
+    pub fn vote_property(&self, object: &Object) -> Option<(&'static str, Value)> {
+        let voters = &self.status.voters;
+        let (name, votes) = match object {
+            Object::Cluster => {
+                ("WitnessDynamicWeight", voters.voters.iter().any(|voter| voter.witness_place().is_some()))
+            }
+            Object::Node(node) => {
+                // Of two nodes, only the one with the second vote decides.
+                let second = voters.voters.iter().find_map(|voter| voter.second_of());
+                let decides = voters.nodes().count() != 2 || second.is_none_or(|second| second.node == *node);
+                ("DynamicWeight", decides && voters.nodes().any(|voter| voter.node == *node))
+            }
+            _ => return None,
+        };
+        Some((name, Value::Dword(votes.into())))
+    }
+
+    pub fn fill_in_vote(&self, object: &Object, common: &mut [PropertyView]) {
+        if let Some((name, value)) = self.vote_property(object)
+            && let Some(view) = common.iter_mut().find(|view| view.name == name)
+        {
+            (view.value, view.is_default) = (value, false);
+        }
     }
 
     /// Returns whether `node` is the leader as far as this node knows. It may be partitioned: see

@@ -44,7 +44,7 @@ pub fn list(state: &State, request: &wire::ItemsQuery) -> Result<ChunkedList, Re
     let names = |rows: &PropertyRows| rows.iter().map(|row| row.name.to_owned()).collect::<Vec<_>>();
     let (properties, read_only_properties) = (names(&writable), names(&read_only));
     let (facts, rows) = (request.facts, [writable, read_only].concat());
-    let to_view = move |published: &PublishedState, object| item(&published.state, &object, facts, &rows);
+    let to_view = move |published: &PublishedState, object| item(published, &object, facts, &rows);
     Ok(ChunkedList::new(objects, to_view, move |items| {
         let (properties, read_only_properties) = (properties.clone(), read_only_properties.clone());
         Found::Items(wire::ItemViews { items, properties, read_only_properties })
@@ -59,7 +59,7 @@ fn rows(kind: ObjectKind, names: &[String], access: Access) -> PropertyRows {
 
 fn objects(state: &State, kind: ObjectKind, of_node: Option<NodeId>) -> Vec<Object> {
     let config = state.config();
-    let is_owner = |group| of_node.is_none() || state.group_runtime(group).map(|runtime| runtime.owner) == of_node;
+    let is_owner = |group| of_node.is_none() || state.listed_owner(group) == of_node;
     match kind {
         ObjectKind::Node => config.nodes.keys().map(|id| Object::Node(*id)).collect(),
         ObjectKind::ResourceType => config.types.values().map(|of| Object::ResourceType(of.name.clone())).collect(),
@@ -85,8 +85,13 @@ fn objects(state: &State, kind: ObjectKind, of_node: Option<NodeId>) -> Vec<Obje
     }
 }
 
-fn item(state: &State, object: &Object, facts: bool, rows: &[&'static Property]) -> Option<wire::ItemView> {
-    let config = state.config();
+fn item(
+    published: &PublishedState,
+    object: &Object,
+    facts: bool,
+    rows: &[&'static Property],
+) -> Option<wire::ItemView> {
+    let (state, config) = (&published.state, published.state.config());
     let of = |kind, id: String, name: &str| {
         let kind = proto::answer::object_kind_to_wire(kind) as i32;
         wire::ItemView { kind, id, name: name.into(), ..wire::ItemView::default() }
@@ -105,7 +110,8 @@ fn item(state: &State, object: &Object, facts: bool, rows: &[&'static Property])
         add_status(state, object, &mut item);
     }
     if !rows.is_empty() {
-        let properties = state.common_properties(object, rows);
+        let mut properties = state.common_properties(object, rows);
+        published.fill_in_vote(object, &mut properties);
         item.values = properties.iter().map(|property| value_to_wire(&property.value)).collect();
     }
     Some(item)
@@ -113,8 +119,7 @@ fn item(state: &State, object: &Object, facts: bool, rows: &[&'static Property])
 
 fn add_status(state: &State, object: &Object, item: &mut wire::ItemView) {
     let config = state.config();
-    let owner_of =
-        |group| state.group_runtime(group).map(|runtime| node_name(state, runtime.owner)).unwrap_or_default();
+    let owner_of = |group| state.listed_owner(group).map(|owner| node_name(state, owner)).unwrap_or_default();
     match object {
         Object::Node(id) => {
             item.state = state.node_runtime(*id).map_or(NodeState::Down, |runtime| runtime.state).number();

@@ -15,7 +15,6 @@ use cluster_state::State;
 use cluster_state::command::PropertyScope;
 use cluster_state::view::properties::PropertyView;
 use model::ObjectKind;
-use model::Value;
 use model::hive::Key;
 use model::property::{Access, Property, Syntax, default_value};
 use model::{NodeId, Refusal, Win32Code, shell_word};
@@ -156,32 +155,14 @@ fn properties(published: &PublishedState, request: &wire::PropertiesQuery) -> Re
     let scope = scope_from_wire(request.scope).map_err(|_| unsupported_query())?;
     let kind = proto::answer::object_kind_from_wire(request.kind).map_err(|_| unsupported_query())?;
     let mut listed = state.properties(kind, &request.name, scope)?;
-    for view in &mut listed {
-        // The set of voters is part of the Raft configuration, not of the state.
-        let votes = match (kind, view.name.as_str()) {
-            (ObjectKind::Cluster, "WitnessDynamicWeight") => witness_votes(published),
-            (ObjectKind::Node, "DynamicWeight") => node_votes(published, state.resolve_node(&request.name)?),
-            _ => continue,
-        };
-        view.value = Value::Dword(votes.into());
+    if scope == PropertyScope::Common {
+        published.fill_in_vote(&state.resolve_object(kind, &request.name)?, &mut listed);
     }
     let mut properties = listed.iter().map(property).collect();
     if scope == PropertyScope::Private {
         add_parameters(state, kind, &request.name, &mut properties);
     }
     Ok(wire::PropertyViews { properties })
-}
-
-fn witness_votes(published: &PublishedState) -> bool {
-    published.status.voters.voters.iter().any(|voter| voter.witness_place().is_some())
-}
-
-/// Returns true if the node's vote counts. In a two-node cluster, only the node with the second vote decides.
-fn node_votes(published: &PublishedState, node: NodeId) -> bool {
-    let voters = &published.status.voters;
-    let second = voters.voters.iter().find_map(|voter| voter.second_of());
-    let decides = voters.nodes().count() != 2 || second.is_none_or(|second| second.node == node);
-    decides && voters.nodes().any(|voter| voter.node == node)
 }
 
 fn property(view: &PropertyView) -> wire::PropertyView {

@@ -33,8 +33,7 @@ pub struct LocalStates {
 
 pub fn view(state: &State, request: &wire::StateQuery) -> std::result::Result<wire::StateView, Refusal> {
     let kind = proto::answer::object_kind_from_wire(request.kind).map_err(|_| unsupported_query())?;
-    let owner_of =
-        |group| state.group_runtime(group).map(|runtime| node_name(state, runtime.owner)).unwrap_or_default();
+    let owner_of = |group| state.listed_owner(group).map(|owner| node_name(state, owner)).unwrap_or_default();
     match kind {
         ObjectKind::Node => {
             let id = state.resolve_node(&request.name)?;
