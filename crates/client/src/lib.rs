@@ -97,6 +97,7 @@ pub mod object_type {
     pub const NETWORK: u32 = 6;
     pub const NODE: u32 = 7;
     pub const REGISTRY: u32 = 8;
+    pub const QUORUM: u32 = 9;
     pub const SHARED_VOLUME: u32 = 10;
     pub const UPGRADE: u32 = 12;
     pub const GROUP_SET: u32 = 13;

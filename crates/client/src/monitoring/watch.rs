@@ -23,15 +23,13 @@ pub struct Watch {
 impl Watch {
     /// Waits for the next notification. Cancel safe.
     pub async fn next(&mut self) -> Result<Notification, Refusal> {
-        let notification = next(&mut self.stream, &self.client).await?;
-        self.client.observe_index(notification.index);
-        Ok(notification)
+        std::future::poll_fn(|context| self.poll_next(context)).await
     }
 
-    /// Polls for the next notification.
+    /// Polls for the next notification. Later reads of the client are at least as new as it.
     pub(crate) fn poll_next(&mut self, context: &mut Context<'_>) -> Poll<Result<Notification, Refusal>> {
         let polled = Pin::new(&mut self.stream).poll_next(context);
-        polled.map(|item| received(item.transpose(), &self.client))
+        polled.map(|item| received(item.transpose(), &self.client).inspect(|it| self.client.observe_index(it.index)))
     }
 }
 

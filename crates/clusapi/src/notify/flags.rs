@@ -97,6 +97,7 @@ pub mod v1 {
     pub const NETINTERFACE_DELETED: u32 = 0x200_0000;
     pub const NETINTERFACE_ADDED: u32 = 0x400_0000;
     pub const NETINTERFACE_PROPERTY: u32 = 0x800_0000;
+    pub const QUORUM_STATE: u32 = 0x1000_0000;
     pub const CLUSTER_STATE: u32 = 0x2000_0000;
     pub const CLUSTER_PROPERTY: u32 = 0x4000_0000;
     pub const HANDLE_CLOSE: u32 = 0x8000_0000;
@@ -131,6 +132,7 @@ pub mod v1 {
             (object_type::NODE, node::STATE) => NODE_STATE,
             (object_type::NODE, node::DELETED) => NODE_DELETED,
             (object_type::NODE, _) => NODE_PROPERTY,
+            (object_type::QUORUM, _) => QUORUM_STATE,
             (object_type::REGISTRY, registry::NAME) => REGISTRY_NAME,
             (object_type::REGISTRY, registry::ATTRIBUTES) => REGISTRY_ATTRIBUTES,
             (object_type::REGISTRY, _) => REGISTRY_VALUE,
@@ -141,7 +143,7 @@ pub mod v1 {
     /// Checks that a filter is valid for the kind of object it is registered on.
     pub fn check_filter(filter: u32, subject: &Subject) -> Win32Result<()> {
         let allowed = match subject {
-            Subject::Everything => CLUSTER_STATE | CLUSTER_PROPERTY | CLUSTER_RECONNECT,
+            Subject::Everything => CLUSTER_STATE | CLUSTER_PROPERTY | CLUSTER_RECONNECT | QUORUM_STATE,
             Subject::Node(_) => NODE_STATE | NODE_DELETED | NODE_PROPERTY,
             Subject::Group(_) => GROUP_STATE | GROUP_DELETED | GROUP_PROPERTY,
             Subject::Resource(_) => RESOURCE_STATE | RESOURCE_DELETED | RESOURCE_PROPERTY,

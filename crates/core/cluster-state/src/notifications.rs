@@ -1,11 +1,16 @@
 //! Builds change notifications with WSFC's V2 filter flags, and the subjects and object names used in events.
 
 use crate::apply::Apply;
+use crate::command::PropertyScope;
 use crate::outcome::{Level, Notification, Subject};
 use crate::state::State;
 use api::keys::Object;
 use model::message::{NamedObject, ObjectId};
-use model::{FaultDomainId, GroupId, GroupSetId, Message, NetInterfaceId, NetworkId, NodeId, ResourceId, message};
+use model::property::{self, Syntax};
+use model::property_list::{ListedProperty, PropertyValue, encode_property_list};
+use model::{
+    FaultDomainId, GroupId, GroupSetId, Message, NetInterfaceId, NetworkId, NodeId, ResourceId, Value, message,
+};
 
 /// CLUSTER_OBJECT_TYPE.
 pub(crate) mod object_type {
@@ -17,6 +22,7 @@ pub(crate) mod object_type {
     pub(crate) const NETWORK: u32 = 6;
     pub(crate) const NODE: u32 = 7;
     pub(crate) const REGISTRY: u32 = 8;
+    pub(crate) const QUORUM: u32 = 9;
     pub(crate) const SHARED_VOLUME: u32 = 10;
     pub(crate) const UPGRADE: u32 = 12;
     pub(crate) const GROUP_SET: u32 = 13;
@@ -98,6 +104,11 @@ pub(crate) mod network_flag {
 /// Flags of NETWORK_INTERFACE notifications, which equal those of networks.
 pub(crate) use network_flag as interface_flag;
 
+/// Flags of QUORUM notifications.
+pub(crate) mod quorum_flag {
+    pub(crate) const STATE: u64 = 0x1;
+}
+
 /// Flags of SHARED_VOLUME notifications.
 pub(crate) mod volume_flag {
     pub(crate) const STATE: u64 = 0x1;
@@ -143,6 +154,49 @@ pub(crate) fn list_buffer<T: ToString>(items: impl IntoIterator<Item = T>) -> Ve
     buffer
 }
 
+/// Affinity rules and fault domains have no published flags; registry notifications cover them.
+pub(crate) fn property_flag(object: &Object, scope: PropertyScope) -> Option<u64> {
+    let (common, private) = match object {
+        Object::Cluster => (cluster_flag::COMMON_PROPERTY, cluster_flag::PRIVATE_PROPERTY),
+        Object::Node(_) => (node_flag::COMMON_PROPERTY, node_flag::PRIVATE_PROPERTY),
+        Object::Group(_) => (group_flag::COMMON_PROPERTY, group_flag::PRIVATE_PROPERTY),
+        Object::Resource(_) => (resource_flag::COMMON_PROPERTY, resource_flag::PRIVATE_PROPERTY),
+        Object::ResourceType(_) => (type_flag::COMMON_PROPERTY, type_flag::PRIVATE_PROPERTY),
+        Object::GroupSet(_) => (group_set_flag::COMMON_PROPERTY, group_set_flag::PRIVATE_PROPERTY),
+        Object::Network(_) | Object::NetInterface(_) => (network_flag::COMMON_PROPERTY, network_flag::PRIVATE_PROPERTY),
+        Object::AffinityRule(_) | Object::FaultDomain(_) => return None,
+    };
+    Some(if scope == PropertyScope::Common { common } else { private })
+}
+
+/// Returns an entry of a property list. A property that was reset is listed with its default.
+pub(crate) fn listed_property(
+    object: &Object,
+    scope: PropertyScope,
+    name: &str,
+    value: Option<&Value>,
+) -> ListedProperty {
+    let row = if scope == PropertyScope::Common { property::find(property::table(object.kind()), name) } else { None };
+    let value = match (value, row) {
+        (Some(value), row) => PropertyValue::from_value(value, row.map_or(syntax_of(value), |row| row.syntax)),
+        (None, Some(row)) => PropertyValue::from_value(&property::default_value(row), row.syntax),
+        (None, None) => PropertyValue::Empty(0),
+    };
+    ListedProperty { name: name.into(), values: vec![value] }
+}
+
+/// Returns the syntax for a property that is not in any table.
+fn syntax_of(value: &Value) -> Syntax {
+    match value {
+        Value::Sz(_) => Syntax::Sz,
+        Value::ExpandSz(_) => Syntax::ExpandSz,
+        Value::Binary(_) => Syntax::Binary,
+        Value::Dword(_) => Syntax::Dword,
+        Value::MultiSz(_) => Syntax::MultiSz,
+        Value::Qword(_) => Syntax::Qword,
+    }
+}
+
 impl Apply<'_> {
     /// Emits a notification about the cluster or a new object in it. The flag determines the meaning of `object_id`,
     /// `parent_id` and `name`.
@@ -165,57 +219,28 @@ impl Apply<'_> {
         });
     }
 
-    /// Emits a notification about an existing group. The parent is its owner.
     pub(crate) fn announce_group(&mut self, id: GroupId, flag: u64, buffer: Vec<u8>) {
-        let (owner, name) = (self.state.owner_text(id), self.state.config.group(id).name.clone());
-        self.announce_object(object_type::GROUP, id, owner, name, flag, buffer);
+        self.notify(self.state.notification(&Object::Group(id), flag, buffer));
     }
 
-    /// Emits a notification about an existing resource. The parent is its group.
     pub(crate) fn announce_resource(&mut self, id: ResourceId, flag: u64, buffer: Vec<u8>) {
-        let resource = self.state.config.resource(id);
-        let notification = Notification {
-            object_type: object_type::RESOURCE,
-            flag,
-            object_id: id.to_string(),
-            parent_id: resource.group.to_string(),
-            name: resource.name.clone(),
-            type_name: resource.type_name.clone(),
-            buffer,
-        };
-        self.notify(notification);
+        self.notify(self.state.notification(&Object::Resource(id), flag, buffer));
     }
 
-    /// Emits a notification about a resource type, which is identified by name only.
     pub(crate) fn announce_type(&mut self, name: &str, flag: u64, buffer: Vec<u8>) {
-        self.notify(Notification {
-            object_type: object_type::RESOURCE_TYPE,
-            flag,
-            object_id: String::new(),
-            parent_id: String::new(),
-            name: name.into(),
-            type_name: String::new(),
-            buffer,
-        });
+        self.notify(self.state.notification(&Object::ResourceType(name.into()), flag, buffer));
     }
 
-    /// Emits a notification about an existing node.
     pub(crate) fn announce_node(&mut self, id: NodeId, flag: u64, buffer: Vec<u8>) {
-        let name = self.state.config.node(id).name.clone();
-        self.announce_object(object_type::NODE, id, String::new(), name, flag, buffer);
+        self.notify(self.state.notification(&Object::Node(id), flag, buffer));
     }
 
-    /// Emits a notification about an existing network.
     pub(crate) fn announce_network(&mut self, id: NetworkId, flag: u64, buffer: Vec<u8>) {
-        let name = self.state.config.networks[&id].name.clone();
-        self.announce_object(object_type::NETWORK, id, String::new(), name, flag, buffer);
+        self.notify(self.state.notification(&Object::Network(id), flag, buffer));
     }
 
-    /// Emits a notification about an existing network interface. The parent is its node.
     pub(crate) fn announce_interface(&mut self, id: NetInterfaceId, flag: u64, buffer: Vec<u8>) {
-        let interface = &self.state.config.interfaces[&id];
-        let (node, name) = (interface.node.to_string(), interface.name.clone());
-        self.announce_object(object_type::NETWORK_INTERFACE, id, node, name, flag, buffer);
+        self.notify(self.state.notification(&Object::NetInterface(id), flag, buffer));
     }
 
     /// Emits a notification about an object that has no resource type name.
@@ -261,6 +286,57 @@ impl Apply<'_> {
 }
 
 impl State {
+    /// Returns a notification about an existing object. The parent is a group's owner, a resource's group, or an
+    /// interface's node.
+    pub(crate) fn notification(&self, object: &Object, flag: u64, buffer: Vec<u8>) -> Notification {
+        let none = String::new;
+        let (object_type, parent_id, type_name) = match object {
+            Object::Cluster | Object::AffinityRule(_) | Object::FaultDomain(_) => {
+                (object_type::CLUSTER, none(), none())
+            }
+            Object::Node(_) => (object_type::NODE, none(), none()),
+            Object::Group(id) => (object_type::GROUP, self.owner_text(*id), none()),
+            Object::Resource(id) => {
+                let resource = self.config.resource(*id);
+                (object_type::RESOURCE, resource.group.to_string(), resource.type_name.clone())
+            }
+            Object::ResourceType(_) => (object_type::RESOURCE_TYPE, none(), none()),
+            Object::GroupSet(_) => (object_type::GROUP_SET, none(), none()),
+            Object::Network(_) => (object_type::NETWORK, none(), none()),
+            Object::NetInterface(id) => {
+                (object_type::NETWORK_INTERFACE, self.config.interfaces[id].node.to_string(), none())
+            }
+        };
+        let (object_id, name) = match object {
+            Object::Cluster => (none(), none()),
+            Object::ResourceType(name) => (none(), name.clone()),
+            _ => (object.to_string(), self.name_of(object)),
+        };
+        Notification { object_type, flag, object_id, parent_id, name, type_name, buffer }
+    }
+
+    pub(crate) fn property_notification(
+        &self,
+        object: &Object,
+        scope: PropertyScope,
+        changed: impl FnOnce() -> Vec<ListedProperty>,
+    ) -> Option<Notification> {
+        let buffer = match (object, scope) {
+            // These may be passwords.
+            (Object::Resource(_) | Object::ResourceType(_), PropertyScope::Private) => Vec::new(),
+            _ => encode_property_list(&changed()).to_vec(),
+        };
+        Some(self.notification(object, property_flag(object, scope)?, buffer))
+    }
+
+    pub(crate) fn has_object(&self, object: &Object) -> bool {
+        match object {
+            Object::Group(id) => self.config.groups.contains_key(id),
+            Object::Resource(id) => self.config.resources.contains_key(id),
+            other => self.hive.key(&other.path()).is_some(),
+        }
+    }
+
     /// Returns the id of a group's owner as formatted in notifications; empty if the group has no runtime state.
     pub(crate) fn owner_text(&self, group: GroupId) -> String {
         self.runtime.groups.get(&group).map(|group| group.owner.to_string()).unwrap_or_default()

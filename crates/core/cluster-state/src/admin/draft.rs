@@ -8,16 +8,11 @@ use super::runtime_writes::PERSISTENT_STATE;
 use crate::apply::Apply;
 use crate::command::PropertyScope;
 use crate::config::{GroupSetConfig, TakesEffect, effect_timing};
-use crate::notifications::{
-    cluster_flag, group_flag, group_set_flag, interface_flag, network_flag, node_flag, registry_flag, resource_flag,
-    type_flag,
-};
+use crate::notifications::{listed_property, registry_flag};
 use crate::outcome::Level;
 use crate::state::State;
 use api::keys::Object;
 use bytes::Bytes;
-use model::property;
-use model::property_list::{ListedProperty, PropertyValue, encode_property_list};
 use model::{Hive, Refused, Value, WallTime, fold};
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
@@ -386,67 +381,7 @@ impl Apply<'_> {
     }
 
     fn announce_properties(&mut self, object: &Object, scope: PropertyScope, changes: &[ChangedProperty]) {
-        let common = scope == PropertyScope::Common;
-        let list = || property_list(object, scope, changes);
-        match object {
-            Object::Cluster => {
-                let flag = if common { cluster_flag::COMMON_PROPERTY } else { cluster_flag::PRIVATE_PROPERTY };
-                self.announce_cluster(flag, String::new(), String::new(), "", list());
-            }
-            Object::Node(id) => {
-                let flag = if common { node_flag::COMMON_PROPERTY } else { node_flag::PRIVATE_PROPERTY };
-                self.announce_node(*id, flag, list());
-            }
-            Object::Group(id) => {
-                let flag = if common { group_flag::COMMON_PROPERTY } else { group_flag::PRIVATE_PROPERTY };
-                self.announce_group(*id, flag, list());
-            }
-            // Private properties of resources and types may be secrets, so notifications omit their values.
-            Object::Resource(id) if common => self.announce_resource(*id, resource_flag::COMMON_PROPERTY, list()),
-            Object::Resource(id) => self.announce_resource(*id, resource_flag::PRIVATE_PROPERTY, Vec::new()),
-            Object::ResourceType(name) if common => self.announce_type(name, type_flag::COMMON_PROPERTY, list()),
-            Object::ResourceType(name) => self.announce_type(name, type_flag::PRIVATE_PROPERTY, Vec::new()),
-            Object::GroupSet(id) => {
-                let flag = if common { group_set_flag::COMMON_PROPERTY } else { group_set_flag::PRIVATE_PROPERTY };
-                self.announce_group_set(*id, flag, list());
-            }
-            Object::Network(id) => {
-                let flag = if common { network_flag::COMMON_PROPERTY } else { network_flag::PRIVATE_PROPERTY };
-                self.announce_network(*id, flag, list());
-            }
-            Object::NetInterface(id) => {
-                let flag = if common { interface_flag::COMMON_PROPERTY } else { interface_flag::PRIVATE_PROPERTY };
-                self.announce_interface(*id, flag, list());
-            }
-            // These have no published notification flags; registry notifications cover them.
-            Object::AffinityRule(_) | Object::FaultDomain(_) => {}
-        }
-    }
-}
-
-/// Encodes the changed values as a property list. A property that was reset is listed with its default.
-fn property_list(object: &Object, scope: PropertyScope, changes: &[ChangedProperty]) -> Vec<u8> {
-    let table = property::table(object.kind());
-    let listed = changes.iter().map(|ChangedProperty { name, value, .. }| {
-        let row = if scope == PropertyScope::Common { property::find(table, name) } else { None };
-        let value = match (value.clone().or_else(|| row.map(property::default_value)), row) {
-            (Some(value), Some(row)) => PropertyValue::from_value(&value, row.syntax),
-            (Some(value), None) => PropertyValue::from_value(&value, syntax_of(&value)),
-            (None, _) => PropertyValue::Empty(0),
-        };
-        ListedProperty { name: name.clone(), values: vec![value] }
-    });
-    encode_property_list(&listed.collect::<Vec<_>>()).to_vec()
-}
-
-/// Returns the syntax for a property that is not in any table.
-fn syntax_of(value: &Value) -> property::Syntax {
-    match value {
-        Value::Sz(_) => property::Syntax::Sz,
-        Value::ExpandSz(_) => property::Syntax::ExpandSz,
-        Value::Binary(_) => property::Syntax::Binary,
-        Value::Dword(_) => property::Syntax::Dword,
-        Value::MultiSz(_) => property::Syntax::MultiSz,
-        Value::Qword(_) => property::Syntax::Qword,
+        let list = || changes.iter().map(|it| listed_property(object, scope, &it.name, it.value.as_ref())).collect();
+        self.notifications.extend(self.state.property_notification(object, scope, list));
     }
 }

@@ -2,6 +2,7 @@
 
 mod agent_parameters;
 pub(crate) mod causes;
+mod changes;
 mod effective;
 pub(crate) mod file_share;
 pub(crate) mod network_names;

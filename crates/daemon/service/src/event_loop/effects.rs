@@ -6,7 +6,7 @@
 use crate::event_loop::{EventLoop, ExitReason};
 use crate::heartbeat::MembersUpdate;
 use crate::runtime::event::EventSender;
-use crate::runtime::notifications::{IndexedUpdate, WatchUpdate};
+use crate::runtime::notifications::{IndexedUpdate, WatchUpdate, unannounced};
 use crate::runtime::published_state::PublishedState;
 use cluster_state::State;
 use cluster_state::command::LogCommand;
@@ -65,6 +65,7 @@ impl Shell for EventLoop {
     /// readers need to know.
     fn publish(&mut self, state: Option<State>) {
         if state.is_some() || !self.publisher.has_status_of(&self.node) {
+            self.loop_state.announced.get_or_insert_with(|| self.publisher.latest());
             self.publisher
                 .publish(PublishedState { is_stopping: self.is_stop_requested(), ..PublishedState::of(&self.node) });
         }
@@ -90,13 +91,20 @@ impl Shell for EventLoop {
 
     fn notify_watchers(
         &mut self,
-        notifications: Vec<Notification>,
+        mut notifications: Vec<Notification>,
         batches: Vec<(u64, CommittedBatch)>,
-        has_gap: bool,
+        mut has_gap: bool,
     ) {
+        let before = self.loop_state.announced.take();
         // Do not copy the results of a large batch if there is no subscriber.
         if self.notifications.receiver_count() == 0 {
             return;
+        }
+        if let Some(before) = before.filter(|before| before.is_current && !has_gap) {
+            match unannounced(&before, &self.publisher.latest(), &notifications) {
+                Some(missing) => notifications.extend(missing),
+                None => has_gap = true,
+            }
         }
         let index = self.node.state().index();
         let gap = has_gap.then_some(WatchUpdate::Gap).into_iter();

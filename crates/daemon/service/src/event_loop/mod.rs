@@ -25,7 +25,7 @@ use crate::peers::public_keys::PeerKeys;
 use crate::runtime::event::{Event, EventSender};
 use crate::runtime::log_writer::LogWriter;
 use crate::runtime::notifications::StepUpdates;
-use crate::runtime::published_state::Publisher;
+use crate::runtime::published_state::{PublishedState, Publisher};
 use crate::system::clock::{self, ZoneOffset};
 use crate::witness::WitnessCaller;
 use hand_over::{HandOverAssets, HandOverState};
@@ -91,6 +91,8 @@ pub struct EventLoop {
 /// State of the loop between iterations. Starts empty.
 #[derive(Default)]
 pub struct LoopState {
+    /// The state that watchers know, while a newer one is published but not yet announced.
+    announced: Option<Arc<PublishedState>>,
     pub(crate) pending: BTreeMap<Ticket, oneshot::Sender<ClientResponse>>,
     next_ticket: Ticket,
     pub(crate) exit_reason: Option<ExitReason>,

@@ -125,6 +125,10 @@ impl Publisher {
             && last.host == node.host_info()
     }
 
+    pub fn latest(&self) -> Arc<PublishedState> {
+        self.0.borrow().clone()
+    }
+
     pub fn publish(&self, published: PublishedState) {
         self.0.send_replace(Arc::new(published));
     }

@@ -280,7 +280,7 @@ impl State {
     }
 
     /// Returns the object that the key represents, if it exists.
-    fn object_at(&self, class: &str, key: &str) -> Option<Object> {
+    pub(crate) fn object_at(&self, class: &str, key: &str) -> Option<Object> {
         let object = match class {
             keys::NODES => Object::Node(model::NodeId(key.parse().ok()?)),
             keys::GROUPS => Object::Group(key.parse().ok()?),

@@ -1,5 +1,6 @@
-//! No command may crash the state machine, break an invariant, or leave a state that a snapshot cannot restore. This
-//! test applies random sequences of all commands to a cluster with all kinds of objects, at every functional level.
+//! No command may crash the state machine, break an invariant, leave a state that a snapshot cannot restore, or change
+//! something without a notification. This test applies random sequences of all commands to a cluster with all
+//! kinds of objects, at every functional level.
 //!
 //! `SEEDS=100..200` chooses the sequences. A range with one seed also prints its commands and events.
 //! `./check full commands` runs a million commands.
@@ -8,6 +9,7 @@ mod client_commands;
 mod cluster;
 mod generator;
 mod log_commands;
+mod mirror;
 mod sequence;
 
 use generator::Variant;

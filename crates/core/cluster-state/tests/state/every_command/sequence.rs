@@ -3,6 +3,7 @@
 use super::Coverage;
 use super::cluster::{KINDS, objects};
 use super::generator::Generator;
+use super::mirror::Mirror;
 use crate::world::World;
 use cluster_state::State;
 use cluster_state::command::{LogCommand, MemberCommand, PropertyScope};
@@ -13,9 +14,11 @@ use store_proto::snapshot::{decode_snapshot, encode_snapshot};
 const COMMANDS: u64 = 250;
 /// A snapshot costs as much as ten commands.
 const ROUND_TRIP_INTERVAL: u64 = 25;
+const MIRROR_INTERVAL: u64 = 10;
 
 pub(super) struct Sequence<'a> {
     world: World,
+    mirror: Mirror,
     random: Rng,
     focus: Vec<GroupId>,
     /// Nodes of an earlier cluster instance. They have to be evicted and added before they can join again.
@@ -30,7 +33,15 @@ impl<'a> Sequence<'a> {
         let mut random = Rng::with_seed(seed);
         let world = if random.u32(..3) == 0 { random.choice(clusters) } else { clusters.last() }.unwrap().clone();
         let focus = random.choose_multiple(world.state.config().groups.keys().copied(), 4);
-        Sequence { world, random, focus, lost_nodes: Vec::new(), coverage, is_traced }
+        Sequence {
+            mirror: Mirror::read(&world.state),
+            world,
+            random,
+            focus,
+            lost_nodes: Vec::new(),
+            coverage,
+            is_traced,
+        }
     }
 
     pub(super) fn run(mut self) {
@@ -44,6 +55,9 @@ impl<'a> Sequence<'a> {
             }
             if self.is_traced || number % ROUND_TRIP_INTERVAL == 0 {
                 check_round_trip(&self.world.state);
+            }
+            if self.is_traced || number % MIRROR_INTERVAL == 0 {
+                self.mirror.assert_equals(&self.world.state);
             }
             if number % ROUND_TRIP_INTERVAL == 0 {
                 run_queries(&self.world.state, &mut self.random);
@@ -63,6 +77,7 @@ impl<'a> Sequence<'a> {
             2 => self.world.continue_alone(node),
             _ => return,
         }
+        self.mirror = Mirror::read(&self.world.state);
         self.lost_nodes = nodes.into_iter().filter(|other| *other != node).collect();
         self.trace(format_args!("node {node} continues alone"));
     }
@@ -113,8 +128,13 @@ impl<'a> Sequence<'a> {
         let stored = store_proto::encode_entry(&state_fixture::entry(0, command));
         let command = store_proto::decode_entry(&stored).expect("the log can be read").command;
         let last_event = self.world.state.last_event();
-        let reply = self.world.apply(command).reply;
+        let before = self.world.state.clone();
         self.world.notifications.clear();
+        let reply = self.world.apply(command).reply;
+        let World { state, notifications, .. } = &self.world;
+        for notification in notifications.iter().chain(&state.unannounced_changes(&before, notifications)) {
+            self.mirror.follow(state, notification);
+        }
         self.trace(format_args!("    {reply:?}"));
         for event in self.world.state.events_after(last_event, usize::MAX) {
             self.trace(format_args!("    {}", event.text));
