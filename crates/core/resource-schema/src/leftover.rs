@@ -158,6 +158,7 @@ mod tests {
         }
         check("ocf:heartbeat:Filesystem", &[("fstype", "beegfs"), (LEFTOVER, "service")], [Exclusive, Service]);
         check("DRBD", &[(LEFTOVER, "none")], [Exclusive; 2]);
+        check("Generic Service", &[(LEFTOVER, "service")], [Nothing; 2]);
     }
 
     #[test]

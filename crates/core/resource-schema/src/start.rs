@@ -86,6 +86,8 @@ impl Start {
         let declarations = [LEFTOVER, TERMINATE_TIMEOUT];
         self.properties.retain(|(name, _)| !declarations.iter().any(|it| it.eq_ignore_ascii_case(name)));
         self.properties.push((LEFTOVER.into(), Value::Sz("service".into())));
+        // Only the host reads the result, so it holds whatever the cluster's level is.
+        self.level = self.level.max(model::Version::FOURTH.level.into());
     }
 
     pub fn leftover(&self) -> Leftover {

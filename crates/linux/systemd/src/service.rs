@@ -3,6 +3,7 @@
 use crate::connection::{MANAGER, PATH, PROPERTIES, Systemd};
 use crate::{DropIn, Lifetime, UnitError};
 use futures_util::StreamExt;
+use std::collections::BTreeSet;
 use std::path::PathBuf;
 use std::time::Duration;
 use zbus::{MessageStream, OwnedObjectPath};
@@ -13,6 +14,9 @@ pub(crate) const SERVICE: &str = "org.freedesktop.systemd1.Service";
 pub(crate) const CLUSTER_SERVICE: &str = "quorate.service";
 /// Interval at which a stop checks whether it is queued behind the cluster service.
 const ORDERING_CHECK_INTERVAL: Duration = Duration::from_millis(200);
+
+/// An item of `ExecStart`: the program, its arguments, and details of its last run.
+pub(crate) type ExecCommand = (String, Vec<String>, bool, u64, u64, u64, u64, u32, i32, i32);
 
 /// The ActiveState of a unit.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
@@ -131,9 +135,26 @@ impl Service {
         Ok(kind == "oneshot")
     }
 
-    /// Returns the units that start and stop with this one (`PartOf=`).
-    pub async fn parts(&self) -> Result<Vec<String>, UnitError> {
-        self.systemd.property(self.path.as_str(), UNIT, "ConsistsOf").await
+    /// Returns the services for which a oneshot unit only stands, as Debian's `postgresql` does for `postgresql@15-main`.
+    /// Their end neither stops it nor is awaited by its stop.
+    pub async fn wrapped_services(&self) -> Result<Vec<String>, UnitError> {
+        if !self.is_oneshot().await? {
+            return Ok(Vec::new());
+        }
+        let started = self.related_services(&["Wants", "Requires", "BindsTo"]).await?;
+        let parts = self.related_services(&["ConsistsOf", "BoundBy"]).await?;
+        let commands: Vec<ExecCommand> = self.systemd.property(self.path.as_str(), SERVICE, "ExecStart").await?;
+        let does_nothing = commands.iter().all(|(program, ..)| program.rsplit('/').next() == Some("true"));
+        Ok(started.into_iter().filter(|service| does_nothing || parts.contains(service)).collect())
+    }
+
+    async fn related_services(&self, relations: &[&str]) -> Result<BTreeSet<String>, UnitError> {
+        let mut units = BTreeSet::new();
+        for relation in relations {
+            units.extend(self.systemd.property::<Vec<String>>(self.path.as_str(), UNIT, relation).await?);
+        }
+        units.retain(|unit| unit.ends_with(".service") && unit != CLUSTER_SERVICE && !unit.starts_with("systemd-"));
+        Ok(units)
     }
 
     /// Disables the service, so that it no longer starts at boot.

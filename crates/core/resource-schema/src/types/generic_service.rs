@@ -2,8 +2,11 @@
 
 use crate::NameError;
 use crate::built_in::BuiltInType;
-use crate::leftover::{Leftover, LeftoverRule};
+use crate::leftover::{LEFTOVER, Leftover, LeftoverRule, ResourceSettings};
+use model::Version;
+use model::property::Range;
 use model::property::row::{SWITCH, dword, text};
+use model::release::{TERMINATE_TIMEOUT, TERMINATE_TIMEOUT_MS};
 
 pub const TYPE: BuiltInType = BuiltInType {
     private: &[
@@ -11,10 +14,26 @@ pub const TYPE: BuiltInType = BuiltInType {
         text("StartupParameters", "value of the variable STARTUP_PARAMETERS in the environment of the service"),
         dword("UseNetworkName", 0, SWITCH, "the service sees the network name of its group as its host name"),
     ],
+    optional: &[
+        text(LEFTOVER, "what remains until the unit is stopped, as with Type=oneshot: none, service or exclusive")
+            .since(4),
+        dword(
+            TERMINATE_TIMEOUT,
+            TERMINATE_TIMEOUT_MS as u64,
+            Range::Any,
+            "with a Leftover, how long the stop may take",
+        )
+        .unit("ms")
+        .since(4),
+    ],
     level: 2,
     can_be_copied: true,
-    ..BuiltInType::new(GENERIC_SERVICE, "generic-service", LeftoverRule::Always(Leftover::Nothing))
+    ..BuiltInType::new(GENERIC_SERVICE, "generic-service", LeftoverRule::Depends(leftover))
 };
+
+fn leftover(resource: &ResourceSettings<'_>) -> Leftover {
+    resource.declared().filter(|_| resource.has_level(Version::FOURTH)).unwrap_or(Leftover::Nothing)
+}
 
 /// The name of the type.
 pub const GENERIC_SERVICE: &str = "Generic Service";
@@ -35,6 +54,16 @@ pub fn check_service_name(name: &str) -> Result<(), NameError> {
         }
         _ => Ok(()),
     }
+}
+
+/// Says why a unit that stands for other services cannot be a resource.
+pub fn wrapper_problem(unit: &str, wrapped: &[String]) -> Option<String> {
+    let wrapped = wrapped.join(" or ");
+    (!wrapped.is_empty()).then(|| {
+        format!(
+            "{unit} starts a service that the cluster could neither watch nor kill: set {SERVICE_NAME} to {wrapped}"
+        )
+    })
 }
 
 #[cfg(test)]

@@ -71,7 +71,9 @@ impl RunningAttempt {
 
     /// Returns whether a service that is declared to leave nothing may be running where no freeze or kill reaches it.
     pub(super) fn may_have_escaped(&self) -> bool {
-        !self.completion.is_done() && !self.start.may_outlive_host() && self.processes.may_have_escaped()
+        !self.completion.is_done()
+            && !self.start.may_outlive_host()
+            && (self.processes.may_have_escaped() || self.services.is_oneshot())
     }
 
     /// Cancels the monitor, and leaves it to `terminations` to stop what killing the processes will not.

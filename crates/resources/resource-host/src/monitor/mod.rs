@@ -279,7 +279,7 @@ impl Monitor {
 
     /// Brings the resource online and monitors it until the attempt has to end.
     async fn run_online(&mut self, resource_type: &mut dyn ResourceType) -> Outcome {
-        if self.context.start.may_outlive_host()
+        if (self.context.start.may_outlive_host() || self.services.is_oneshot())
             && let Err(error) = self.terminations.record(self.start_sequence, &self.context.start).await
         {
             let message = format!("the record that it must be terminated cannot be written: {error}");

@@ -90,9 +90,12 @@ impl Terminations {
         later.filter(|it| it.start.blocks_failover()).map(|it| it.start.release_timeout()).max()
     }
 
-    /// Records a resource. The record is durable when this returns.
+    /// Records a resource that leaves something, even if it is not declared to. The record is durable when this returns.
     pub(crate) async fn record(&self, start_sequence: u64, start: &Start) -> io::Result<()> {
-        let record = TerminationRecord { start_sequence, start: start.clone() };
+        let mut record = TerminationRecord { start_sequence, start: start.clone() };
+        if !start.may_outlive_host() {
+            record.start.declare_service();
+        }
         let state_dir = self.context_factory.spawner.node.state_dir.clone();
         // The deletion of an earlier record may still be queued. Writes bypass the queue, so that they sync in parallel.
         write_queue::flush().await?;

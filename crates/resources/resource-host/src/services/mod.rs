@@ -2,6 +2,9 @@
 //!
 //! A service is registered with the guard and recorded on disk before it may start. It counts as gone when its permit
 //! is removed, systemd reports it as stopped, and its cgroup is empty.
+//!
+//! What a oneshot unit has set up is outside its cgroup, and only its `ExecStop=` removes that. So nothing may kill that
+//! command: it runs as the resource's `terminate`, after the unit is unregistered.
 
 pub(crate) mod held_cgroup;
 pub(crate) mod held_service;
@@ -15,9 +18,10 @@ use held_cgroup::ServiceCgroup;
 use held_service::{HeldService, QUIET_PERIOD};
 use model::Win32Code;
 use os::write_queue;
+use resource_schema::types::generic_service::wrapper_problem;
 use resource_types::{Call, Failure, HeldCgroup, NodeIdentity, RunningService, ServiceSpec, SystemServices};
-use std::cell::RefCell;
-use std::collections::BTreeMap;
+use std::cell::{Cell, RefCell};
+use std::collections::{BTreeMap, BTreeSet};
 use std::io;
 use std::path::Path;
 use std::rc::Rc;
@@ -45,6 +49,8 @@ pub(crate) struct HostServices {
     systemd: RefCell<Option<Systemd>>,
     /// The services in use, by name. Each belongs to one attempt. The value is `None` until the service may be started.
     claimed: RefCell<BTreeMap<String, Option<HeldService>>>,
+    /// The claimed services that are oneshot units.
+    oneshots: RefCell<BTreeSet<String>>,
     /// Cgroups in which other programs start processes for attempts.
     groups: RefCell<Vec<Rc<ServiceCgroup>>>,
 }
@@ -65,8 +71,8 @@ impl HostServices {
         node: Rc<NodeIdentity>,
         outbox: Rc<Outbox>,
     ) -> HostServices {
-        let (systemd, claimed, groups) = Default::default();
-        HostServices { lease, children, node, outbox, systemd, claimed, groups }
+        let (systemd, claimed, oneshots, groups) = Default::default();
+        HostServices { lease, children, node, outbox, systemd, claimed, oneshots, groups }
     }
 
     /// Kills all services and held cgroups, and waits until they are gone.
@@ -143,11 +149,24 @@ impl HostServices {
     /// Stops a service, and waits until it has no processes and can no longer be started.
     async fn stop_service(&self, name: &str, held: &HeldService, mode: StopMode) {
         held.revoke_permit();
+        if mode == StopMode::Immediate && self.oneshots.borrow().contains(name) {
+            while held.kill() {
+                sleep(KILL_INTERVAL).await;
+            }
+            return self.hand_back(name, held);
+        }
         tokio::select! {
             () = self.kill(name, held, mode) => {}
             () = self.wait_until_gone(name, held) => {}
         }
         self.unregister(held);
+    }
+
+    /// Leaves the stop of a oneshot unit without processes to systemd.
+    fn hand_back(&self, name: &str, held: &HeldService) {
+        held.revoke_permit();
+        self.unregister(held);
+        self.claimed.borrow_mut().entry(name.into()).and_modify(|held| *held = None);
     }
 
     async fn stop_cgroup(&self, group: &Rc<ServiceCgroup>) {
@@ -202,12 +221,22 @@ pub(crate) struct AttemptServices {
     host: Rc<HostServices>,
     /// Name of the attempt's service.
     service_name: RefCell<Option<String>>,
+    is_oneshot: Cell<bool>,
     groups: RefCell<Vec<Rc<ServiceCgroup>>>,
 }
 
 impl AttemptServices {
     pub(crate) fn new(host: Rc<HostServices>) -> AttemptServices {
-        AttemptServices { host, service_name: RefCell::default(), groups: RefCell::default() }
+        AttemptServices {
+            host,
+            service_name: RefCell::default(),
+            is_oneshot: Cell::default(),
+            groups: RefCell::default(),
+        }
+    }
+
+    pub(crate) fn is_oneshot(&self) -> bool {
+        self.is_oneshot.get()
     }
 
     /// Takes over the cgroups into which a live migration was received.
@@ -231,6 +260,7 @@ impl AttemptServices {
             self.host.stop_service(&name, &held, mode).await;
         }
         self.host.claimed.borrow_mut().remove(&name);
+        self.host.oneshots.borrow_mut().remove(&name);
         *self.service_name.borrow_mut() = None;
     }
 
@@ -238,14 +268,12 @@ impl AttemptServices {
         let failed = |error| failure(&error);
         let service = self.host.service(&request.name).await.map_err(failed)?;
         let name = service.name().to_owned();
-        if service.is_oneshot().await.map_err(failed)? {
-            return Err(oneshot_failure(&name, &service.parts().await.unwrap_or_default()));
-        }
         if self.host.claimed.borrow().contains_key(&name) {
             let message = format!("another resource runs {name} on this node");
             return Err(Failure::new(Win32Code::ERROR_CLUSTER_RESOURCE_CONFIGURATION_ERROR, message));
         }
         self.host.claimed.borrow_mut().insert(name.clone(), None);
+        self.host.oneshots.borrow_mut().extend(self.is_oneshot().then(|| name.clone()));
         *self.service_name.borrow_mut() = Some(name.clone());
         let held = self.host.prepare(&service, &request).await.map_err(failed)?;
         // From here on, the attempt's cleanup stops the service.
@@ -258,11 +286,37 @@ impl AttemptServices {
             let message = format!("{name} runs in another control group than {}", held.group.display());
             return Err(Failure::new(Win32Code::ERROR_RESMON_ONLINE_FAILED, message));
         }
-        Ok(Box::new(StartedService { host: Rc::clone(&self.host), name, held }))
+        if self.is_oneshot() && !held.is_populated() {
+            // All that the guard could freeze or kill from now on is `ExecStop=`.
+            self.host.children.unregister_service(&held);
+        }
+        Ok(Box::new(StartedService { host: Rc::clone(&self.host), name, held, is_oneshot: self.is_oneshot() }))
     }
 }
 
 impl SystemServices for AttemptServices {
+    fn inspect<'a>(&'a self, name: &'a str) -> Call<'a, Result<bool, Failure>> {
+        Box::pin(async {
+            let failed = |error| failure(&error);
+            let service = self.host.service(name).await.map_err(failed)?;
+            if let Some(problem) = wrapper_problem(service.name(), &service.wrapped_services().await.map_err(failed)?) {
+                return Err(Failure::new(Win32Code::ERROR_CLUSTER_RESOURCE_CONFIGURATION_ERROR, problem));
+            }
+            self.is_oneshot.set(service.is_oneshot().await.map_err(failed)?);
+            Ok(self.is_oneshot())
+        })
+    }
+
+    fn stop_leftover<'a>(&'a self, name: &'a str) -> Call<'a, Result<(), Failure>> {
+        Box::pin(async {
+            match async { self.host.service(name).await?.stop().await }.await {
+                // With the unit's file, systemd has lost the command that would stop it.
+                Ok(()) | Err(UnitError::Unknown(_)) => Ok(()),
+                Err(error) => Err(failure(&error)),
+            }
+        })
+    }
+
     fn start(&self, request: ServiceSpec) -> Call<'_, Result<Box<dyn RunningService>, Failure>> {
         Box::pin(self.start(request))
     }
@@ -285,11 +339,12 @@ struct StartedService {
     host: Rc<HostServices>,
     name: String,
     held: HeldService,
+    is_oneshot: bool,
 }
 
 impl StartedService {
     /// Returns the failure for a service that has stopped, or `None` if systemd did not respond and the service still
-    /// has processes.
+    /// has processes, or needs none.
     async fn failure_if_stopped(
         &self,
         service: Result<Service, UnitError>,
@@ -297,7 +352,9 @@ impl StartedService {
     ) -> Option<Failure> {
         match (service, final_activity) {
             (Ok(service), Ok(_)) => Some(stopped_failure(&service).await),
-            (Err(error), _) | (_, Err(error)) => (!self.held.is_populated()).then(|| failure(&error)),
+            (Err(error), _) | (_, Err(error)) => {
+                (!self.is_oneshot && !self.held.is_populated()).then(|| failure(&error))
+            }
         }
     }
 
@@ -345,6 +402,9 @@ impl RunningService for StartedService {
 
     fn stop(&self) -> Call<'_, Result<(), Failure>> {
         Box::pin(async {
+            if self.is_oneshot && !self.held.is_populated() {
+                self.host.hand_back(&self.name, &self.held);
+            }
             let stopped = async { self.host.service(&self.name).await?.stop().await };
             stopped.await.map_err(|error| failure(&error))
         })
@@ -361,17 +421,6 @@ impl RunningService for StartedService {
 
 fn failure(error: &UnitError) -> Failure {
     Failure::new(error.code(), error.to_string())
-}
-
-/// Returns the error for a oneshot unit. For example, Debian's `postgresql.service` is one, and
-/// `postgresql@15-main.service` is its part.
-fn oneshot_failure(name: &str, parts: &[String]) -> Failure {
-    let instead = match parts {
-        [] => "use a Generic Script".to_owned(),
-        parts => format!("set ServiceName to {}", parts.join(" or ")),
-    };
-    let message = format!("{name} has no process that the cluster could watch and kill (Type=oneshot): {instead}");
-    Failure::new(Win32Code::ERROR_CLUSTER_RESOURCE_CONFIGURATION_ERROR, message)
 }
 
 fn not_permitted(what: &str, error: &io::Error) -> Failure {

@@ -78,7 +78,7 @@ async fn service_runs_while_its_resource_is_online() {
 }
 
 #[tokio::test(flavor = "current_thread")]
-async fn oneshot_unit_is_not_started() {
+async fn unit_that_stands_for_another_is_not_started() {
     let node = Node::new();
     let Some(systemd) = systemd_without_services() else { return };
     let command = format!("touch {}\nType=oneshot\nWants=web@main.service", node.file("started").display());

@@ -15,6 +15,13 @@ pub struct ServiceSpec {
 
 /// Starts the services of one attempt.
 pub trait SystemServices {
+    /// Checks that the cluster can run a service, and returns whether it is a oneshot unit. No kill undoes the start of
+    /// such a unit, so the host then calls `terminate` instead of freezing it.
+    fn inspect<'a>(&'a self, name: &'a str) -> Call<'a, Result<bool, Failure>>;
+
+    /// Stops a service that an earlier attempt has left active. Needs no lease.
+    fn stop_leftover<'a>(&'a self, name: &'a str) -> Call<'a, Result<(), Failure>>;
+
     /// Starts a service and waits until it is running.
     fn start(&self, spec: ServiceSpec) -> Call<'_, Result<Box<dyn RunningService>, Failure>>;
 

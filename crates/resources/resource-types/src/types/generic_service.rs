@@ -14,6 +14,8 @@ pub(super) fn create() -> Box<dyn ResourceType> {
 #[derive(Default)]
 struct GenericService {
     running: Option<Box<dyn RunningService>>,
+    /// Whether a kill would leave something behind. `None` outside an attempt, where nothing was opened.
+    needs_stop: Option<bool>,
 }
 
 impl GenericService {
@@ -40,7 +42,10 @@ impl GenericService {
 impl ResourceType for GenericService {
     fn open<'a>(&'a mut self, context: &'a Context) -> Call<'a, Result<(), Failure>> {
         Box::pin(async {
-            check_service_name(context.start.text(SERVICE_NAME)).map_err(|error| ConfigError::Name(error).into())
+            let name = context.start.text(SERVICE_NAME);
+            check_service_name(name).map_err(ConfigError::Name)?;
+            self.needs_stop = Some(context.services().inspect(name).await? || context.start.may_outlive_host());
+            Ok(())
         })
     }
 
@@ -58,8 +63,13 @@ impl ResourceType for GenericService {
     }
 
     /// The host kills whatever is left.
-    fn terminate<'a>(&'a mut self, _context: &'a Context) -> Call<'a, Result<(), Failure>> {
+    fn terminate<'a>(&'a mut self, context: &'a Context) -> Call<'a, Result<(), Failure>> {
         Box::pin(async {
+            match self.needs_stop {
+                None => context.services().stop_leftover(context.start.text(SERVICE_NAME)).await?,
+                Some(true) => self.offline(context).await?,
+                Some(false) => {}
+            }
             self.running = None;
             Ok(())
         })
