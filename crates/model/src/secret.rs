@@ -1,6 +1,6 @@
 //! References to secrets in properties, `${secret:NAME}`, and the passwords that are recognised by a property's name.
 
-use crate::Value;
+use crate::{Refusal, Value, Win32Code};
 
 /// What is shown in place of a secret.
 pub const MASK: &str = "(secret)";
@@ -10,6 +10,33 @@ pub const VALUE_BYTES_MAX: usize = 64 * 1024;
 const PREFIX: &str = "${secret:";
 const SENSITIVE_WORDS: &[&str] =
     &["password", "passwd", "passphrase", "secret", "token", "privatekey", "primarykey", "accesskey", "apikey"];
+
+/// A name with one of these endings says something about a password, such as where it is.
+const DESCRIPTIVE_ENDINGS: &[&str] = &[
+    "count",
+    "dir",
+    "directory",
+    "endpoint",
+    "expiry",
+    "file",
+    "files",
+    "folder",
+    "interval",
+    "izer",
+    "length",
+    "lifetime",
+    "limit",
+    "method",
+    "mode",
+    "name",
+    "path",
+    "policy",
+    "script",
+    "size",
+    "timeout",
+    "ttl",
+    "type",
+];
 
 /// A name begins with a letter, so that a shell's `${secret:-default}` and `${secret:0:3}` are no references.
 pub fn is_valid_name(name: &str) -> bool {
@@ -114,11 +141,24 @@ fn mask_assignment(text: &str) -> String {
     text.to_owned()
 }
 
-/// Returns a property's value for display: without its strings, if they are passwords.
+/// Returns a property's value for listings: without its strings, if they are passwords. Scripts use what is listed, so
+/// this masks less than events and reports do.
 pub fn masked(name: &str, value: &Value) -> Value {
-    let mut value = value.clone();
-    value.texts_mut().iter_mut().filter(|text| is_password(name, text)).for_each(|text| *text = MASK.into());
+    let (mut value, name) = (value.clone(), name.to_ascii_lowercase());
+    let is_descriptive = DESCRIPTIVE_ENDINGS.iter().any(|ending| name.ends_with(ending)) || name.ends_with("tokenurl");
+    let is_hidden = |text: &str| is_password(&name, text) && (!is_descriptive || mask_embedded(text) != text);
+    value.texts_mut().iter_mut().filter(|text| is_hidden(text)).for_each(|text| *text = MASK.into());
     value
+}
+
+/// Refuses a value that somebody has copied from a listing in place of a password.
+pub fn check_not_masked(name: &str, value: &Value) -> Result<(), Refusal> {
+    if !value.texts().iter().any(|text| text == MASK || text.split_once('=').is_some_and(|(_, rest)| rest == MASK)) {
+        return Ok(());
+    }
+    let message =
+        format!("{name} cannot be {MASK}, which listings show in place of a password; give the password itself");
+    Err(Refusal::new(Win32Code::ERROR_INVALID_PARAMETER, message).next("quorate db get --help"))
 }
 
 #[cfg(test)]
@@ -149,6 +189,26 @@ mod tests {
         for text in ["https://ada@host:80/", "postgres://a:${secret:db}@h", "PASSWORD=${secret:db} ä\n"] {
             assert_eq!(mask_embedded(text), text);
         }
+    }
+
+    #[test]
+    fn listed_value_is_true_or_cannot_be_stored() {
+        for (name, text, is_listed) in [
+            ("TokenFile", "/etc/token", true),
+            ("password_dir", "keys", true),
+            ("TokenUrl", "https://login/oauth", true),
+            ("TokenUrl", "https://a:b@login/oauth", false),
+            ("FileToken", "/abc", false),
+            ("Password", "x", false),
+        ] {
+            let listed = masked(name, &text.into());
+            assert_eq!(
+                (listed == text.into(), check_not_masked(name, &listed).is_ok()),
+                (is_listed, is_listed),
+                "{name}"
+            );
+        }
+        assert!(check_not_masked("Environment", &Value::MultiSz(vec![mask_variable("TOKEN=x")])).is_err());
     }
 
     #[test]

@@ -57,8 +57,9 @@ impl Input {
 
 /// Parses a value according to its syntax. Only a list may have several inputs.
 ///
-/// Refuses with ERROR_INVALID_PARAMETER for a wrong number of inputs, with ERROR_CLUSTER_PARAMETER_OUT_OF_BOUNDS for a
-/// number too large for its type, and otherwise with ERROR_CLUSTER_PROPERTY_DATA_TYPE_MISMATCH.
+/// Refuses with ERROR_INVALID_PARAMETER for a wrong number of inputs or the mask of a password, with
+/// ERROR_CLUSTER_PARAMETER_OUT_OF_BOUNDS for a number too large for its type, and otherwise with
+/// ERROR_CLUSTER_PROPERTY_DATA_TYPE_MISMATCH.
 pub fn parse(name: &str, syntax: Syntax, inputs: &[&Input]) -> Result<Value, Refusal> {
     let invalid = |message| Refusal::new(Win32Code::ERROR_INVALID_PARAMETER, message);
     if inputs.contains(&&Input::Default) {
@@ -74,7 +75,7 @@ pub fn parse(name: &str, syntax: Syntax, inputs: &[&Input]) -> Result<Value, Ref
         Input::List(items) => items.clone(),
         Input::Default => Vec::new(),
     };
-    Ok(match syntax {
+    let value = match syntax {
         Syntax::Sz => Value::Sz(single()?),
         Syntax::ExpandSz => Value::ExpandSz(single()?),
         Syntax::MultiSz => Value::MultiSz(inputs.iter().flat_map(list_items).collect()),
@@ -84,7 +85,8 @@ pub fn parse(name: &str, syntax: Syntax, inputs: &[&Input]) -> Result<Value, Ref
             let bytes = bytes(&single()?).ok_or_else(|| mismatch(name, "bytes in hexadecimal, such as 01ff"))?;
             Value::Binary(bytes.into())
         }
-    })
+    };
+    crate::secret::check_not_masked(name, &value).map(|()| value)
 }
 
 /// Like [`parse`], but uses the property's table entry to accept units and keywords: `24h` for a duration, `yes` for a

@@ -11,6 +11,7 @@ use api::keys::PARAMETERS;
 use model::fold::{Folded, fold};
 use model::hive::join;
 use model::name::shorten;
+use model::secret::check_not_masked;
 use std::collections::BTreeSet;
 
 impl Builder<'_> {
@@ -57,6 +58,10 @@ impl Builder<'_> {
         let path = path_of(item, resolved.scope);
         let current = self.current.value(&path, &resolved.name);
         let value = value::read(&resolved.name, resolved.expected, current, node)?;
+        if let Some(value) = value.as_ref().filter(|value| Some(*value) != current) {
+            check_not_masked(&resolved.name, value)
+                .map_err(|refusal| ConfigFileError::new(node.position, refusal.message))?;
+        }
         let is_default = value.as_ref().is_none_or(|value| schema.is_default(resolved, value));
         if current.is_none() && is_default {
             return Ok(());
