@@ -88,6 +88,9 @@ impl Feature {
     }
 }
 
+/// Name of the validation check for what an upgrade changes.
+pub const COMPATIBILITY_CHECK: &str = "compatibility";
+
 /// The versions that this program can run.
 pub const SUPPORTED_VERSIONS: VersionRange = VersionRange { lowest: Version::FIRST, highest: Version::FOURTH };
 

@@ -143,6 +143,12 @@ impl Machine {
         paths
     }
 
+    /// Returns the id of a device such as `sdb`, if it is a whole disk.
+    pub fn id_of(&self, device: &str) -> Option<String> {
+        let id = self.disks().into_iter().find(|disk| disk.name == device && !disk.id.is_empty())?.id;
+        self.paths_to(&id).iter().any(|disk| disk.name == device).then_some(id)
+    }
+
     /// Returns the paths on which commands reach the disk: those of its map, or else all that have its id.
     pub fn paths_of(&self, disk: &Disk) -> Vec<Disk> {
         match &disk.map_name {

@@ -12,3 +12,4 @@ pub mod settings;
 
 pub use fencing::{Outdated, fence_peer, unfence_peer};
 pub use promotion::{ForcedReplica, force, promote};
+pub use replicas::check_settings;

@@ -10,7 +10,7 @@ pub(crate) fn replica_states(resource: &str) -> Result<DrbdReplicas, Refusal> {
 }
 
 /// Refuses a resource whose settings could lose writes silently.
-pub(crate) fn check_settings(resource: &str) -> Result<(), Refusal> {
+pub fn check_settings(resource: &str) -> Result<(), Refusal> {
     let refuse = |message: String, next: String| {
         Err(Refusal::new(Win32Code::ERROR_CLUSTER_RESOURCE_CONFIGURATION_ERROR, message).next(next))
     };

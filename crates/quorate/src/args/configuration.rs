@@ -30,6 +30,9 @@ pub(crate) struct Apply {
     /// Running objects are not deleted; take them offline first.
     #[arg(long)]
     pub(crate) prune: bool,
+    /// Start and stop no group, whatever `online` in the file says
+    #[arg(long)]
+    pub(crate) keep_states: bool,
     /// Print the JSON schema of the file format, for completion and validation in editors
     #[arg(long, conflicts_with_all = ["file", "dry_run", "prune"])]
     pub(crate) schema: bool,

@@ -49,14 +49,14 @@ pub(super) async fn export(session: &Session<'_>, args: Export) -> Result<Outcom
 
 pub(super) async fn apply(session: &Session<'_>, args: Apply) -> Result<Outcome, Failure> {
     let file = args.file.or(args.filename).expect("only --schema does without");
-    let source = Source::read(session, file, args.prune)?;
+    let source = Source::read(session, file, args.prune, args.keep_states)?;
     apply_source(session, &source).await
 }
 
 /// Exit status 1 means that there are differences, so refusals exit with the usage status instead.
 pub(super) async fn diff(session: &Session<'_>, args: Diff) -> Result<Outcome, Failure> {
     let found = async {
-        let source = Source::read(session, args.file.or(args.filename).expect("one is required"), args.prune)?;
+        let source = Source::read(session, args.file.or(args.filename).expect("one is required"), args.prune, false)?;
         let plan = source.plan(session).await?;
         let message = match plan.changes.len() {
             0 => format!("No differences: {}", source.describe_no_difference()),
@@ -154,6 +154,7 @@ enum Source {
         name: PathBuf,
         text: String,
         prune: bool,
+        keep_states: bool,
     },
     /// The number of a change to revert.
     Change(u64),
@@ -173,8 +174,8 @@ struct ApplyPlan {
 }
 
 impl Source {
-    fn read(session: &Session<'_>, name: PathBuf, prune: bool) -> Result<Source, Failure> {
-        Ok(Source::File { text: text_file::read_input(session.global, &name)?, name, prune })
+    fn read(session: &Session<'_>, name: PathBuf, prune: bool, keep_states: bool) -> Result<Source, Failure> {
+        Ok(Source::File { text: text_file::read_input(session.global, &name)?, name, prune, keep_states })
     }
 
     async fn plan(&self, session: &Session<'_>) -> Result<ApplyPlan, Failure> {
@@ -205,11 +206,15 @@ impl Source {
     fn target(&self, current: &Hive, changes: &[Change]) -> Result<DesiredConfig, Failure> {
         match self {
             Source::Change(number) => Ok(revert_change(current, changes, *number, &mut new_id)?.into()),
-            Source::File { name, text, prune } => {
-                desired_config(current, text, *prune, &mut new_id).map_err(|problem| {
+            Source::File { name, text, prune, keep_states } => {
+                let mut desired = desired_config(current, text, *prune, &mut new_id).map_err(|problem| {
                     let message = format!("{}, {problem}", display_name(name));
                     Failure::refused(Win32Code::ERROR_INVALID_DATA, message).next("quorate export")
-                })
+                })?;
+                if *keep_states {
+                    desired.group_states.clear();
+                }
+                Ok(desired)
             }
         }
     }

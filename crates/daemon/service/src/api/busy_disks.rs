@@ -3,13 +3,15 @@
 
 use super::resource_control::send_to;
 use crate::api_handle::ClientApi;
+use crate::finding::finding;
 use crate::runtime::display::node_name;
 use cluster_state::State;
 use cluster_state::command::{Command, GroupCommand, ResourceCommand};
 use model::disk_controls::GET_USERS;
 use model::flags::{MoveFlags, OfflineGroupFlags, OfflineResourceFlags};
+use model::level::COMPATIBILITY_CHECK;
 use model::{NodeId, Refusal, ResourceId, ResourceState, Win32Code, shell_word};
-use proto::client::ControlResourceRequest;
+use proto::client::{ControlResourceRequest, Finding, Severity};
 use resource_schema::{DRBD, PHYSICAL_DISK};
 use std::time::Duration;
 use tokio::time::timeout;
@@ -44,22 +46,34 @@ pub(super) fn affected_by(state: &State, command: &Command) -> Vec<(ResourceId, 
         }
         _ => return Vec::new(),
     };
-    let owner_if_mounted = |id: ResourceId| {
-        let config = &state.config().resources[&id];
-        let is_disk = [PHYSICAL_DISK, DRBD].contains(&config.type_name.as_str()) && !state.is_shared_volume(id);
-        let is_online = is_disk && state.resource_runtime(id)?.state == ResourceState::Online;
-        let group = state.group_runtime(config.group)?;
-        (is_online && group.moving.is_none() && Some(group.owner) != target).then_some((id, group.owner))
-    };
-    resources.into_iter().filter_map(owner_if_mounted).collect()
+    resources
+        .into_iter()
+        .filter_map(|id| owner_if_mounted(state, id))
+        .filter(|(_, owner)| Some(*owner) != target)
+        .collect()
+}
+
+fn owner_if_mounted(state: &State, id: ResourceId) -> Option<(ResourceId, NodeId)> {
+    let config = &state.config().resources[&id];
+    let is_disk = [PHYSICAL_DISK, DRBD].contains(&config.type_name.as_str()) && !state.is_shared_volume(id);
+    let is_online = is_disk && state.resource_runtime(id)?.state == ResourceState::Online;
+    let group = state.group_runtime(config.group)?;
+    (is_online && group.moving.is_none()).then_some((id, group.owner))
+}
+
+/// Returns the processes outside its group that use a disk, or `None` if its owner does not answer.
+async fn outside_users(api: &ClientApi, disk: ResourceId, owner: NodeId) -> Option<String> {
+    let request = ControlResourceRequest { resource: disk.to_string(), code: GET_USERS, ..Default::default() };
+    let reply = timeout(TIMEOUT, send_to(api, owner, request)).await.ok()?.ok()?;
+    let users = if reply.code == Win32Code::ERROR_SUCCESS.number() { &reply.output[..] } else { &[] };
+    Some(String::from_utf8_lossy(users).into())
 }
 
 pub(super) async fn check(api: &ClientApi, state: &State, disks: Vec<(ResourceId, NodeId)>) -> Result<(), Refusal> {
     for (disk, owner) in disks {
-        let request = ControlResourceRequest { resource: disk.to_string(), code: GET_USERS, ..Default::default() };
-        let Ok(Ok(reply)) = timeout(TIMEOUT, send_to(api, owner, request)).await else { return Ok(()) };
-        if reply.code == Win32Code::ERROR_SUCCESS.number() && !reply.output.is_empty() {
-            let (name, users) = (&state.config().resources[&disk].name, String::from_utf8_lossy(&reply.output));
+        let Some(users) = outside_users(api, disk, owner).await else { return Ok(()) };
+        if !users.is_empty() {
+            let name = &state.config().resources[&disk].name;
             let message = format!(
                 "Disk \"{name}\" is in use by {users} on {}, outside its group; end that, or have a move kill it with \
                  --ignore-locked",
@@ -70,4 +84,27 @@ pub(super) async fn check(api: &ClientApi, state: &State, disks: Vec<(ResourceId
         }
     }
     Ok(())
+}
+
+/// Names the processes that a drain or a failover would kill.
+pub(super) async fn findings(api: &ClientApi) -> Vec<Finding> {
+    let (published, mut found, mut silent) = (api.router.latest.get(), Vec::new(), Vec::new());
+    let state = &published.state;
+    for (disk, owner) in Vec::from_iter(state.resources_by_name().filter_map(|id| owner_if_mounted(state, id))) {
+        let name = &state.config().resources[&disk].name;
+        let users = if silent.contains(&owner) { None } else { outside_users(api, disk, owner).await };
+        let text = match users {
+            Some(users) if users.is_empty() => continue,
+            Some(users) => {
+                format!("disk {name} is in use by {users}, which blocks a move, and which a drain or failover kills")
+            }
+            None => {
+                silent.push(owner);
+                format!("it is not known who uses disk {name}")
+            }
+        };
+        let next = format!("quorate resource show {}", shell_word(name));
+        found.push(finding(Severity::Warning, &node_name(state, owner), COMPATIBILITY_CHECK, text, &next));
+    }
+    found
 }

@@ -175,8 +175,11 @@ impl wire::cluster_server::Cluster for ClientApi {
 
     async fn validate(&self, request: Request<wire::ValidateRequest>) -> Reply<wire::ValidateReply> {
         let options = request.into_inner();
-        let reply =
+        let mut reply =
             if options.recent { self.validate_cached().await } else { ClientApi::validate(self, options).await };
+        if !options.recent && !options.alone {
+            reply.findings.extend(busy_disks::findings(self).await);
+        }
         Ok(Response::new(reply))
     }
 

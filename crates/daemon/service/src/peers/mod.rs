@@ -60,6 +60,11 @@ pub struct Peers {
     resolver: std::sync::mpsc::Sender<BTreeMap<NodeId, String>>,
 }
 
+/// Returns whether a node that listens on `listening` may be a clone of the one at `registered` (witness 11).
+pub fn is_address_mismatch(registered: SocketAddr, listening: SocketAddr) -> bool {
+    registered != listening && !listening.ip().is_unspecified()
+}
+
 impl Peers {
     pub fn new(
         (me, my_address): (NodeId, SocketAddr),
@@ -113,7 +118,7 @@ impl Peers {
         let known =
             if state.is_formed() { state.node_addresses().remove(&self.me) } else { self.initial_address.clone() };
         let (registered, listening) = (known?.parse().ok()?, self.added_at.get(&self.me)?);
-        (registered != *listening && !listening.ip().is_unspecified()).then_some(registered)
+        is_address_mismatch(registered, *listening).then_some(registered)
     }
 
     fn others(&self, addresses: &BTreeMap<NodeId, String>) -> BTreeMap<NodeId, String> {

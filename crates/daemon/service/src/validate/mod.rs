@@ -5,6 +5,7 @@
 //! fixed ([`hourly`]).
 
 mod cluster;
+mod compatibility;
 mod degraded;
 mod domains;
 mod fencing;
@@ -92,7 +93,11 @@ impl ClientApi {
         let machine = Machine::of(&self.settings, &published, &self.witnesses);
         let mut reply = machine.validate(request.only_facts).await;
         if !request.only_facts {
-            reply.findings.extend(requirements::findings(&published.state, self.me()).await);
+            let (missing, incompatible) = tokio::join!(
+                requirements::findings(&published.state, self.me()),
+                compatibility::of_this_node(&published, self.me(), self.settings.peer_listen)
+            );
+            reply.findings.extend(missing.into_iter().chain(incompatible));
             reply.findings.extend(fencing::of_this_node(&published, self.me()));
             reply.findings.extend(domains::findings(&published.state, self.me()).await);
             let failed =
@@ -134,6 +139,8 @@ impl ClientApi {
         }
         let own = reply.machine.clone().unwrap_or_default();
         reply.findings.extend(cluster::findings(&published, self.me(), &own, &reports));
+        let incompatible = tokio::task::spawn_blocking(move || compatibility::of_cluster(&published.state));
+        reply.findings.extend(incompatible.await.unwrap_or_default());
         reply
     }
 }

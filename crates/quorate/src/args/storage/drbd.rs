@@ -11,6 +11,11 @@ pub(crate) enum DrbdCommand {
         /// Name of the resource in /etc/drbd.d
         resource: String,
     },
+    /// Check that this node's settings of a disk let the cluster protect its writes; prints nothing if they do
+    Check {
+        /// Name of the resource in /etc/drbd.d
+        resource: String,
+    },
     /// DRBD's `fence-peer` handler: decide whether this node may continue without the other replica
     FencePeer {
         /// Name of the resource in /etc/drbd.d

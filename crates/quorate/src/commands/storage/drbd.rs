@@ -1,7 +1,7 @@
 //! Implements `quorate drbd` with the `drbd` crate.
 //!
-//! DRBD calls `fence-peer` and `unfence-peer`, and the resource type calls `promote`. These callers get an exit status
-//! and one line on stderr.
+//! DRBD calls `fence-peer` and `unfence-peer`, the resource type calls `promote`, and a validation `check`. These callers
+//! get an exit status and one line on stderr.
 
 use super::super::Session;
 use crate::args::Global;
@@ -37,6 +37,7 @@ async fn dispatch_handler(args: &Arguments, global: &Global, output: &Output) ->
     match args {
         Arguments::FencePeer { resource } => drbd::fence_peer(connect, resource).await.map(|outdated| outdated as u8),
         Arguments::UnfencePeer { resource } => drbd::unfence_peer(&connect().await?, resource).await.map(|()| 0),
+        Arguments::Check { resource } => drbd::check_settings(resource).map(|()| 0),
         Arguments::Promote { resource } => drbd::promote(&connect().await?, resource).await.map(|()| 0),
         Arguments::Force { .. } => unreachable!("`force` is not a handler"),
     }

@@ -191,6 +191,9 @@ async fn destroy(session: &Session<'_>, force: bool) -> Result<Outcome, Failure>
 
 async fn upgrade(session: &Session<'_>, check: bool, clear: bool) -> Result<Outcome, Failure> {
     let before = session.client.cluster().await?;
+    if !clear {
+        warn_of_incompatibilities(session).await;
+    }
     match (clear, check) {
         (true, _) => session.client.clear_upgrade().await?,
         (false, true) => session.client.check_upgrade().await?,
@@ -213,4 +216,15 @@ async fn upgrade(session: &Session<'_>, check: bool, clear: bool) -> Result<Outc
         _ if level != before.functional_level => format!("The cluster now runs at functional level {level}"),
         _ => format!("The cluster runs at functional level {level}, the highest that its nodes support"),
     }))
+}
+
+async fn warn_of_incompatibilities(session: &Session<'_>) {
+    let findings = session.client.validate().await.unwrap_or_else(|refusal| {
+        session.output.warn(&format!("What the upgrade changes was not checked: {}", refusal.message));
+        Vec::new()
+    });
+    for found in findings.iter().filter(|found| found.check == model::level::COMPATIBILITY_CHECK) {
+        let node = if found.node.is_empty() { String::new() } else { format!("{}: ", found.node) };
+        session.output.warn(&format!("{node}{}", found.text));
+    }
 }

@@ -78,8 +78,7 @@ impl AttemptDisks {
 
 impl Disks for AttemptDisks {
     fn id_of(&self, device: &str) -> Option<String> {
-        let id = self.machine.disks().into_iter().find(|disk| disk.name == device && !disk.id.is_empty())?.id;
-        self.machine.paths_to(&id).iter().any(|disk| disk.name == device).then_some(id)
+        self.machine.id_of(device)
     }
 
     fn has_device(&self, id: &str, device: &str) -> bool {

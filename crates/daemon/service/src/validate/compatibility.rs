@@ -1,0 +1,207 @@
+//! Names what ran under an earlier release or functional level, but would fail or behave differently at its next start.
+//! Without these checks, a failover would be the first to show that.
+
+use crate::finding::finding;
+use crate::peers::is_address_mismatch;
+use crate::runtime::display::node_name;
+use crate::runtime::published_state::PublishedState;
+use crate::system::subprocess::program;
+use crate::vault::refuse_in_command_line;
+use api::record::SECRETS;
+use block_device::{Machine, Stack};
+use cluster_state::State;
+use model::hive::join;
+use model::level::COMPATIBILITY_CHECK;
+use model::{NodeId, Version, secret, shell_word};
+use os::ProgramError;
+use proto::client::{Finding, Severity};
+use resource_schema::types::drbd::DRBD_RESOURCE;
+use resource_schema::types::generic_service::{GENERIC_SERVICE, SERVICE_NAME, wrapper_problem};
+use resource_schema::types::physical_disk::USE_RESERVATIONS;
+use resource_schema::types::virtual_machine::{self, DEVICES, GROUP_DISKS, IMAGE};
+use resource_schema::types::{container, generic_application};
+use resource_schema::{DRBD, Leftover, Start};
+use std::net::SocketAddr;
+use std::os::unix::fs::FileTypeExt;
+use std::sync::Arc;
+use std::time::Duration;
+use systemd::{Systemd, UnitError};
+use tokio::sync::OnceCell;
+use tokio::task::{JoinSet, spawn_blocking};
+use tokio::time::timeout;
+
+const TIMEOUT: Duration = Duration::from_secs(4);
+const VIRTUAL_MACHINE: &str = virtual_machine::TYPE.name;
+const LISTED_NAMES_MAX: usize = 20;
+
+/// A clause about a resource, and the next command.
+type Problem = (String, String);
+
+fn warning(node: &str, start: &Start, (text, next): Problem) -> Finding {
+    finding(Severity::Warning, node, COMPATIBILITY_CHECK, format!("resource {} {text}", start.resource_name), &next)
+}
+
+fn set_command(start: &Start, assignment: &str) -> String {
+    format!("quorate resource set {} {assignment}", shell_word(&start.resource_name))
+}
+
+fn properties_command(start: &Start) -> String {
+    format!("quorate resource properties {} --private", shell_word(&start.resource_name))
+}
+
+/// Returns the findings that follow from the configuration alone.
+pub fn of_cluster(state: &State) -> Vec<Finding> {
+    let (mut found, mut frozen) = (Vec::new(), Vec::new());
+    let originals = state.resources_by_name().filter(|id| state.config().resources[id].copy_of.is_none());
+    for start in originals.filter_map(|id| state.next_start_spec(id)) {
+        found.extend(secret_problem(state, &start).map(|problem| warning("", &start, problem)));
+        if state.version().level == Version::SECOND.level {
+            found.extend(change_at_level_3(state, &start).map(|problem| warning("", &start, problem)));
+            let programs = [generic_application::TYPE.name, GENERIC_SERVICE, container::TYPE.name, VIRTUAL_MACHINE];
+            if programs.contains(&start.type_name.as_str()) || start.is_library_type() {
+                frozen.push(start.resource_name);
+            }
+        }
+    }
+    if !frozen.is_empty() {
+        let more = frozen.split_off(frozen.len().min(LISTED_NAMES_MAX)).len();
+        frozen.extend((more > 0).then(|| format!("and {more} more")));
+        let text = format!(
+            "from level 3 on, a node without a lease freezes these instead of killing them, so they keep their locks on \
+             other servers unless you then set Freezable=0: {}",
+            frozen.join(", ")
+        );
+        found.push(finding(Severity::Warning, "", COMPATIBILITY_CHECK, text, "quorate resource list"));
+    }
+    found
+}
+
+fn secret_problem(state: &State, start: &Start) -> Option<Problem> {
+    let (property, name) = start.properties.iter().find_map(|(property, value)| {
+        let is_unusable = |name: &&str| {
+            state.hive().key(&join(SECRETS, name)).is_none()
+                || refuse_in_command_line(&start.type_name, property, name).is_err()
+        };
+        Some((property, value.texts().iter().flat_map(|text| secret::references(text)).find(is_unusable)?))
+    })?;
+    let text = format!(
+        "cannot start from level 3 on, where {} in {property} refers to a secret that it cannot get",
+        secret::reference(name)
+    );
+    Some((text, properties_command(start)))
+}
+
+fn change_at_level_3(state: &State, start: &Start) -> Option<Problem> {
+    let is_exclusive = |version| state.leftover_at(start.resource, version) == Leftover::Exclusive;
+    if is_exclusive(Version::THIRD) && !is_exclusive(state.version()) {
+        let text = "fails over from level 3 on only when a silent node is known to be off, which needs a power agent";
+        return Some((text.into(), "quorate node power-agent --help".into()));
+    }
+    let text = "runs in QEMU's sandbox from level 3 on; if its Options need root, set Sandbox=0 then";
+    (start.type_name == VIRTUAL_MACHINE && !start.list("Options").is_empty())
+        .then(|| (text.into(), properties_command(start)))
+}
+
+/// Returns the findings that depend on this machine, whose service listens on `listening`.
+pub async fn of_this_node(published: &PublishedState, me: NodeId, listening: SocketAddr) -> Vec<Finding> {
+    let (state, node) = (&published.state, node_name(&published.state, me));
+    let host = published.host.as_ref().map(|host| host.version);
+    let resources = state.config().resources.values().filter(|resource| {
+        [GENERIC_SERVICE, DRBD, VIRTUAL_MACHINE].contains(&resource.type_name.as_str())
+            && resource.copy_of.is_none()
+            && state.possible_owners_of_group(resource.group).contains(&me)
+    });
+    let (mut checks, systemd) = (JoinSet::new(), Arc::new(OnceCell::new()));
+    for start in resources.filter_map(|resource| state.next_start_spec(resource.id)) {
+        let (node, systemd) = (node.clone(), Arc::clone(&systemd));
+        checks.spawn(async move {
+            let problem = timeout(TIMEOUT, start_problem(&start, &systemd, host)).await;
+            let problem = problem.unwrap_or_else(|_| Some(unchecked("there was no answer in time")));
+            Some(warning(&node, &start, problem?))
+        });
+    }
+    let mut found = Vec::from_iter(checks.join_all().await.into_iter().flatten());
+    found.sort_by(|a, b| a.text.cmp(&b.text));
+    let registered = state.config().nodes.get(&me).and_then(|node| node.address.parse::<SocketAddr>().ok());
+    if let Some(registered) =
+        registered.filter(|it| is_address_mismatch(*it, listening) && state.config().nodes.len() > 1)
+    {
+        let text = format!(
+            "it listens on {listening} but is known as {registered}, like a clone, so it cannot take over with the vote of \
+             a witness or a second vote; behind NAT, let it listen on 0.0.0.0"
+        );
+        found.push(finding(Severity::Warning, &node, COMPATIBILITY_CHECK, text, "quorate serve --help"));
+    }
+    found
+}
+
+fn unchecked(why: impl std::fmt::Display) -> Problem {
+    (format!("cannot be checked: {why}"), "quorate validate".into())
+}
+
+async fn start_problem(start: &Start, systemd: &OnceCell<Systemd>, host: Option<Version>) -> Option<Problem> {
+    match start.type_name.as_str() {
+        GENERIC_SERVICE if start.text(SERVICE_NAME).is_empty() => None,
+        GENERIC_SERVICE => match unit_problem(start, systemd, host).await {
+            // The check of the requirements reports these.
+            Err(UnitError::Unknown(_) | UnitError::NoSystemd(_)) => None,
+            result => result.unwrap_or_else(|error| Some(unchecked(error))),
+        },
+        DRBD => drbd_problem(start.text(DRBD_RESOURCE).trim()).await,
+        _ => {
+            let start = start.clone();
+            spawn_blocking(move || device_problem(&start)).await.unwrap_or_else(|error| Some(unchecked(error)))
+        }
+    }
+}
+
+async fn unit_problem(
+    start: &Start,
+    systemd: &OnceCell<Systemd>,
+    host: Option<Version>,
+) -> Result<Option<Problem>, UnitError> {
+    let service = systemd.get_or_try_init(Systemd::connect).await?.service(start.text(SERVICE_NAME)).await?;
+    let wrapped = service.wrapped_services().await?;
+    if let Some(problem) = wrapper_problem(service.name(), &wrapped) {
+        let next = set_command(start, &shell_word(&format!("{SERVICE_NAME}={}", wrapped[0])));
+        return Ok(Some((format!("cannot start, because {problem}"), next)));
+    }
+    let is_refused = host == Some(Version::THIRD) && service.is_oneshot().await?;
+    let text = "cannot start under the resource host of the previous release, which refuses Type=oneshot";
+    Ok(is_refused.then(|| (text.into(), "systemctl restart quorate".into())))
+}
+
+async fn drbd_problem(resource: &str) -> Option<Problem> {
+    let next = format!("quorate drbd check {}", shell_word(resource));
+    match program(&["/proc/self/exe", "drbd", "check", "--", resource]).timeout(TIMEOUT).output().await {
+        Ok(_) => None,
+        Err(ProgramError::Failed(output)) => Some((format!("cannot start: {}", output.stderr.trim()), next)),
+        Err(error) => Some(unchecked(error)),
+    }
+}
+
+/// A device that is missing is a finding of the requirements.
+fn device_problem(start: &Start) -> Option<Problem> {
+    let image = Some(start.text(IMAGE).trim())
+        .filter(|image| image.starts_with(DEVICES) && start.dword(USE_RESERVATIONS, 1) == 1)?;
+    let (real, machine) = (std::fs::canonicalize(image).ok()?, Machine::default());
+    let device = real
+        .to_str()?
+        .strip_prefix(DEVICES)
+        .filter(|_| real.metadata().is_ok_and(|it| it.file_type().is_block_device()))?;
+    if start.list(GROUP_DISKS).iter().any(|id| Stack::on_disks(&machine, &machine.paths_to(id)).contains(device)) {
+        return None;
+    }
+    let text = match machine.id_of(device) {
+        None => {
+            format!("cannot start from level 3 on without {USE_RESERVATIONS}=0, because {image} is not a whole disk")
+        }
+        Some(_) if start.level < Version::THIRD.level.into() => {
+            format!(
+                "reserves {image} from level 3 on, which needs persistent reservations and the current resource host"
+            )
+        }
+        Some(_) => return None,
+    };
+    Some((text, properties_command(start)))
+}
