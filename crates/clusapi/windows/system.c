@@ -2,31 +2,25 @@
 #include "../include/clusapi.h"
 #include "text.h"
 #include <limits.h>
-#include <netdb.h>
 #include <stdlib.h>
 #include <string.h>
 #include <time.h>
 #include <unistd.h>
 
-enum { BUFFER_OVERFLOW = 111, INVALID_FLAGS = 1004, NO_TRANSLATION = 1113 };
+enum { INVALID_FLAGS = 1004, NO_TRANSLATION = 1113 };
 enum { PRECOMPOSED = 1, REFUSES_BYTES = 8, REFUSES_UNITS = 0x80 };
 enum { DEFAULT_PAGE = 0, THREAD_PAGE = 3, UTF8_PAGE = 65001 };
 
-uint64_t GetTickCount64(void)
-{
-    struct timespec now;
-    clock_gettime(CLOCK_BOOTTIME, &now);
-    return (uint64_t)now.tv_sec * 1000 + (uint64_t)now.tv_nsec / 1000000;
-}
+/* Rust programs use these too, so libclusapi has them. */
+uint64_t quorate_GetTickCount64(void);
+void quorate_Sleep(uint32_t milliseconds);
+BOOL quorate_GetComputerNameW(WCHAR *buffer, uint32_t *length);
+BOOL quorate_GetComputerNameExW(int format, WCHAR *buffer, uint32_t *length);
 
-void Sleep(uint32_t milliseconds)
-{
-    struct timespec rest = {.tv_sec = milliseconds / 1000, .tv_nsec = milliseconds % 1000 * 1000000L};
-    do {
-        while (nanosleep(&rest, &rest))
-            ;
-    } while (milliseconds == INFINITE);
-}
+uint64_t GetTickCount64(void) { return quorate_GetTickCount64(); }
+void Sleep(uint32_t milliseconds) { quorate_Sleep(milliseconds); }
+BOOL GetComputerNameW(WCHAR *buffer, uint32_t *length) { return quorate_GetComputerNameW(buffer, length); }
+BOOL GetComputerNameExW(int format, WCHAR *buffer, uint32_t *length) { return quorate_GetComputerNameExW(format, buffer, length); }
 
 /* Both constants are in units of 100 ns; Windows counts from 1601. */
 static const uint64_t SECOND = 10000000, UNIX_EPOCH = 116444736000000000;
@@ -193,61 +187,4 @@ int WideCharToMultiByte(uint32_t page, uint32_t flags, const WCHAR *text, int un
         return 0;
     }
     return (int)(room ? quorate_to_utf8(text, length, out) : bytes);
-}
-
-/* Returns the machine's name as a node, without its domain. The length includes the terminator only on failure. */
-BOOL GetComputerNameW(WCHAR *buffer, uint32_t *length)
-{
-    char name[HOST_NAME_MAX + 1] = "";
-    gethostname(name, sizeof name - 1);
-    size_t bytes = strcspn(name, "."), units = quorate_to_utf16(name, bytes, NULL);
-    if (!buffer || *length <= units) {
-        *length = (uint32_t)units + 1;
-        SetLastError(BUFFER_OVERFLOW);
-        return FALSE;
-    }
-    buffer[quorate_to_utf16(name, bytes, buffer)] = 0;
-    *length = (uint32_t)units;
-    return TRUE;
-}
-
-/* Reads the fully qualified name, if the machine knows it. */
-static void read_name(char *name, size_t room)
-{
-    struct addrinfo wanted = {.ai_flags = AI_CANONNAME}, *found = NULL;
-    gethostname(name, room - 1);
-    if (!strchr(name, '.') && !getaddrinfo(name, NULL, &wanted, &found) && found->ai_canonname && strchr(found->ai_canonname, '.'))
-        strncpy(name, found->ai_canonname, room - 1);
-    if (found)
-        freeaddrinfo(found);
-}
-
-enum { HOST_NAMES = 1 << 0 | 1 << 1 | 1 << 4 | 1 << 5, DOMAINS = 1 << 2 | 1 << 6, FORMATS = 8 };
-
-/* Each format equals its "physical" variant, because a cluster name is not a name of the machine. The length is as in
- * GetComputerName. */
-BOOL GetComputerNameExW(int format, WCHAR *buffer, uint32_t *length)
-{
-    char name[NI_MAXHOST] = "", *from = name;
-    if (format < 0 || format >= FORMATS || !length) {
-        SetLastError(ERROR_INVALID_PARAMETER);
-        return FALSE;
-    }
-    read_name(name, sizeof name);
-    size_t host = strcspn(name, "."), bytes = strlen(name);
-    if (HOST_NAMES >> format & 1) {
-        bytes = host;
-    } else if (DOMAINS >> format & 1) {
-        from += name[host] ? host + 1 : host;
-        bytes = strlen(from);
-    }
-    size_t units = quorate_to_utf16(from, bytes, NULL);
-    if (!buffer || *length <= units) {
-        *length = (uint32_t)units + 1;
-        SetLastError(ERROR_MORE_DATA);
-        return FALSE;
-    }
-    buffer[quorate_to_utf16(from, bytes, buffer)] = 0;
-    *length = (uint32_t)units;
-    return TRUE;
 }

@@ -50,9 +50,7 @@ unsafe fn set(resource: HRESOURCE, device: PCWSTR, quorum_type: u32) -> Win32Res
     let view = resource.query(async |client, id| client.resource(&id).await)?;
     match quorum_type {
         CLUS_HYBRID_QUORUM if view.type_name == PHYSICAL_DISK => {
-            let set = resource.query(async |client, id| client.set_disk_witness(&id, DISK_WITNESS_TIMEOUT).await);
-            resource.cluster.mark_changed();
-            set
+            resource.change_with_rollback(async |client, id| client.set_disk_witness(&id, DISK_WITNESS_TIMEOUT).await)
         }
         CLUS_HYBRID_QUORUM => resource.change(async |client, id| client.set_witness(&id).await),
         CLUS_NODE_MAJORITY_QUORUM if view.core => resource.change(async |client, _| client.set_witness("").await),

@@ -17,19 +17,13 @@ exported! {
     /// node has the volume when this returns.
     fn AddResourceToClusterSharedVolumes(hresource: HRESOURCE) -> code u32 {
         let resource = handle::get::<Resource>(hresource)?;
-        resource.access.require_full()?;
-        let shared = resource.query(async |client, id| client.share_disk(&id, None).await.map(drop));
-        resource.cluster.mark_changed();
-        shared
+        resource.change_with_rollback(async |client, id| client.share_disk(&id, None).await.map(drop))
     }
 
     /// Stops sharing a disk. Fails with ERROR_CLUSTER_SHARED_VOLUMES_IN_USE while a program has a file open on it.
     fn RemoveResourceFromClusterSharedVolumes(hresource: HRESOURCE) -> code u32 {
         let resource = handle::get::<Resource>(hresource)?;
-        resource.access.require_full()?;
-        let unshared = resource.query(async |client, id| client.unshare_disk(&id).await);
-        resource.cluster.mark_changed();
-        unshared
+        resource.change_with_rollback(async |client, id| client.unshare_disk(&id).await)
     }
 
     /// Freezes writes to the volume while a snapshot is prepared and taken, for at most a minute. Any other path yields

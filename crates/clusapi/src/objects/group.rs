@@ -11,6 +11,7 @@ use client::{Client, ObjectKind, Refusal, Reply};
 use model::GroupState;
 use model::Win32Code;
 use model::flags::{MoveFlags, OfflineGroupFlags, OnlineGroupFlags};
+use resource_schema::types::virtual_machine::prevents_live_migration;
 use std::time::Duration;
 
 /// Maximum length of an owner list; a longer one must be a mistake.
@@ -129,7 +130,7 @@ exported! {
     fn OnlineClusterGroup(hgroup: HGROUP, hdestinationnode: HNODE) -> code u32 {
         let group = handle::get::<Group>(hgroup)?;
         let node = node::optional_id(hdestinationnode, &group.cluster)?;
-        group.change(async |client, id| { client.online_group(&id, node.as_deref()).await })
+        group.operate(async |client, id| { client.online_group(&id, node.as_deref()).await })
     }
 
     /// Like [`OnlineClusterGroup`], with CLUSAPI_GROUP_ONLINE_* flags. The instructions for resources are only checked
@@ -145,7 +146,7 @@ exported! {
         let node = node::optional_id(hdestinationnode, &group.cluster)?;
         let flags = OnlineGroupFlags::from_bits(dwonlineflags)?;
         encoding::read_instructions(lpinbuffer, cbinbuffersize)?;
-        group.change(async |client, id| {
+        group.operate(async |client, id| {
             let reply = client.online_group_with(&id, node.as_deref(), flags).await?;
             if reply == Reply::Pending && flags.has(OnlineGroupFlags::SYNCHRONOUS) {
                 client.wait_for_group(&id, |view| view.state() != GroupState::Pending, SYNCHRONOUS_TIMEOUT).await?;
@@ -156,7 +157,7 @@ exported! {
     }
 
     fn OfflineClusterGroup(hgroup: HGROUP) -> code u32 {
-        handle::get::<Group>(hgroup)?.change(async |client, id| { client.offline_group(&id).await })
+        handle::get::<Group>(hgroup)?.operate(async |client, id| { client.offline_group(&id).await })
     }
 
     /// Like [`OfflineClusterGroup`], with CLUSAPI_GROUP_OFFLINE_* flags. The instructions for resources are only
@@ -170,18 +171,18 @@ exported! {
         let group = handle::get::<Group>(hgroup)?;
         let flags = OfflineGroupFlags::from_bits(dwofflineflags)?;
         encoding::read_instructions(lpinbuffer, cbinbuffersize)?;
-        group.change(async |client, id| { client.offline_group_with(&id, flags).await })
+        group.operate(async |client, id| { client.offline_group_with(&id, flags).await })
     }
 
     /// Moves the group to the given node, or to one that the cluster chooses.
     fn MoveClusterGroup(hgroup: HGROUP, hdestinationnode: HNODE) -> code u32 {
         let group = handle::get::<Group>(hgroup)?;
         let node = node::optional_id(hdestinationnode, &group.cluster)?;
-        group.change(async |client, id| { client.move_group(&id, node.as_deref()).await })
+        group.operate(async |client, id| { client.move_group(&id, node.as_deref()).await })
     }
 
     /// Like [`MoveClusterGroup`], with CLUSAPI_GROUP_MOVE_* flags and instructions for resources, keyed by resource
-    /// type name.
+    /// type name. Those without an effect here, such as that for "Virtual Machine Configuration", are ignored.
     fn MoveClusterGroupEx | MoveClusterGroupEx2(
         hgroup: HGROUP,
         hdestinationnode: HNODE,
@@ -192,8 +193,9 @@ exported! {
         let group = handle::get::<Group>(hgroup)?;
         let node = node::optional_id(hdestinationnode, &group.cluster)?;
         let flags = MoveFlags::from_bits(dwmoveflags)?;
-        let instructions = encoding::read_instructions(lpinbuffer, cbinbuffersize)?;
-        group.change(async |client, id| { client.move_group_with(&id, node.as_deref(), flags, instructions).await })
+        let mut instructions = encoding::read_instructions(lpinbuffer, cbinbuffersize)?;
+        instructions.retain(|(type_name, value)| prevents_live_migration(type_name, value));
+        group.operate(async |client, id| { client.move_group_with(&id, node.as_deref(), flags, instructions).await })
     }
 
     /// Cancels a queued or running move; the group returns to its persistent state. The flags must be 0.
@@ -202,7 +204,7 @@ exported! {
         if dwcancelflags_reserved != 0 {
             return Err(Fail(Win32Code::ERROR_INVALID_PARAMETER));
         }
-        group.change(async |client, id| { client.cancel_group_operation(&id).await })
+        group.operate(async |client, id| { client.cancel_group_operation(&id).await })
     }
 }
 

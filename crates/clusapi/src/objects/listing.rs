@@ -4,7 +4,8 @@ use crate::boundary::Win32Result;
 use crate::objects::enumeration::{check_mask, has_bit};
 use crate::sys::*;
 use client::{Client, ItemsQuery, ObjectKind};
-use model::Refusal;
+use model::{Refusal, group_type};
+use resource_schema::PHYSICAL_DISK;
 
 /// An object and the enumeration bit of its kind.
 pub struct ListedObject {
@@ -29,7 +30,8 @@ const NODE_KINDS: Kinds =
     &[(CLUSTER_NODE_ENUM_NETINTERFACES, ObjectKind::NetworkInterface), (CLUSTER_NODE_ENUM_GROUPS, ObjectKind::Group)];
 
 /// Enumeration types that cannot be combined with others.
-const EXCLUSIVE_TYPES: [i32; 2] = [CLUSTER_ENUM_INTERNAL_NETWORK, CLUSTER_ENUM_SHARED_VOLUME_RESOURCE];
+const EXCLUSIVE_TYPES: [i32; 3] =
+    [CLUSTER_ENUM_INTERNAL_NETWORK, CLUSTER_ENUM_SHARED_VOLUME_GROUP, CLUSTER_ENUM_SHARED_VOLUME_RESOURCE];
 /// The ClusterNetworkRoleInternalUse bit, which may be combined with another role.
 const INTERNAL_USE: u32 = 1;
 
@@ -42,10 +44,21 @@ pub fn check_cluster_mask(mask: u32) -> Win32Result<()> {
 pub async fn cluster_objects(client: &Client, mask: u32) -> Result<Vec<ListedObject>, Refusal> {
     match mask.cast_signed() {
         CLUSTER_ENUM_INTERNAL_NETWORK => internal_networks(client, mask).await,
-        // Shared volumes are not listed yet.
-        CLUSTER_ENUM_SHARED_VOLUME_RESOURCE => client.cluster().await.map(|_| Vec::new()),
+        CLUSTER_ENUM_SHARED_VOLUME_RESOURCE | CLUSTER_ENUM_SHARED_VOLUME_GROUP => shared_volumes(client, mask).await,
         _ => list_objects(client, CLUSTER_KINDS, mask, None).await,
     }
+}
+
+/// Lists the disks of the shared volumes, or their groups.
+async fn shared_volumes(client: &Client, kind: u32) -> Result<Vec<ListedObject>, Refusal> {
+    let mut groups = client.groups().await?;
+    groups.retain(|group| group.group_type == group_type::SHARED_VOLUME);
+    if kind.cast_signed() == CLUSTER_ENUM_SHARED_VOLUME_GROUP {
+        return Ok(groups.into_iter().map(|group| ListedObject { kind, id: group.id, name: group.name }).collect());
+    }
+    let mut disks = client.resources().await?;
+    disks.retain(|disk| disk.type_name == PHYSICAL_DISK && groups.iter().any(|group| group.id == disk.group_id));
+    Ok(disks.into_iter().map(|disk| ListedObject { kind, id: disk.id, name: disk.name }).collect())
 }
 
 /// Lists the networks used between nodes, in order of preference.

@@ -60,7 +60,7 @@ exported! {
 
     /// Pauses the node: it keeps its groups but accepts no new ones.
     fn PauseClusterNode(hnode: HNODE) -> code u32 {
-        handle::get::<Node>(hnode)?.change(async |client, id| { client.pause_node(&id).await })
+        handle::get::<Node>(hnode)?.operate(async |client, id| { client.pause_node(&id).await })
     }
 
     /// Like [`PauseClusterNode`]. With `bdrainnode`, also moves its groups to the target, or to nodes that the cluster
@@ -78,13 +78,13 @@ exported! {
             if target.is_some() {
                 return Err(Fail(Win32Code::ERROR_INVALID_PARAMETER));
             }
-            return node.change(async |client, id| { client.pause_node(&id).await.map(|()| Reply::Done) });
+            return node.operate(async |client, id| { client.pause_node(&id).await.map(|()| Reply::Done) });
         }
-        node.change(async |client, id| { client.drain_node(&id, target.as_deref(), flags).await })
+        node.operate(async |client, id| { client.drain_node(&id, target.as_deref(), flags).await })
     }
 
     fn ResumeClusterNode(hnode: HNODE) -> code u32 {
-        handle::get::<Node>(hnode)?.change(async |client, id| { client.resume_node(&id).await })
+        handle::get::<Node>(hnode)?.operate(async |client, id| { client.resume_node(&id).await })
     }
 
     /// Like [`ResumeClusterNode`], with failback of drained groups: none 0, immediate 1, per policy 2. The flags must
@@ -100,7 +100,7 @@ exported! {
             return Err(Fail(Win32Code::ERROR_INVALID_PARAMETER));
         }
         // WSFC documents only success and failure. The node is resumed, though groups may still be moving.
-        node.change(async |client, id| { client.resume_node_with(&id, failback).await }).map(|_| Reply::Done)
+        node.operate(async |client, id| { client.resume_node_with(&id, failback).await }).map(|_| Reply::Done)
     }
 
     /// Removes the node from the cluster and from all owner lists. A running node is drained first, if the others keep

@@ -105,7 +105,7 @@ exported! {
 
     /// Brings the resource and all its providers online.
     fn OnlineClusterResource(hresource: HRESOURCE) -> code u32 {
-        handle::get::<Resource>(hresource)?.change(async |client, id| { client.online_resource(&id).await })
+        handle::get::<Resource>(hresource)?.operate(async |client, id| { client.online_resource(&id).await })
     }
 
     /// Like [`OnlineClusterResource`], with CLUSAPI_RESOURCE_ONLINE_* flags. The instructions for resources are only
@@ -119,12 +119,12 @@ exported! {
         let resource = handle::get::<Resource>(hresource)?;
         let flags = OnlineResourceFlags::from_bits(dwonlineflags)?;
         encoding::read_instructions(lpinbuffer, cbinbuffersize)?;
-        resource.change(async |client, id| { client.online_resource_with(&id, flags).await })
+        resource.operate(async |client, id| { client.online_resource_with(&id, flags).await })
     }
 
     /// Takes the resource and all its dependents offline.
     fn OfflineClusterResource(hresource: HRESOURCE) -> code u32 {
-        handle::get::<Resource>(hresource)?.change(async |client, id| { client.offline_resource(&id).await })
+        handle::get::<Resource>(hresource)?.operate(async |client, id| { client.offline_resource(&id).await })
     }
 
     /// Like [`OfflineClusterResource`], with CLUSAPI_RESOURCE_OFFLINE_* flags. The instructions for resources are only
@@ -138,7 +138,7 @@ exported! {
         let resource = handle::get::<Resource>(hresource)?;
         let flags = OfflineResourceFlags::from_bits(dwofflineflags)?;
         encoding::read_instructions(lpinbuffer, cbinbuffersize)?;
-        resource.change(async |client, id| { client.offline_resource_with(&id, flags).await })
+        resource.operate(async |client, id| { client.offline_resource_with(&id, flags).await })
     }
 
     /// Takes the resource offline and brings it online again. The flags must be 0.
@@ -147,7 +147,7 @@ exported! {
         if dwflags != 0 {
             return Err(Fail(Win32Code::ERROR_INVALID_PARAMETER));
         }
-        resource.change(async |client, id| { client.restart_resource(&id).await })
+        resource.operate(async |client, id| { client.restart_resource(&id).await })
     }
 
     /// Simulates a failure of the resource, with all its consequences.

@@ -5,33 +5,50 @@ use crate::sys::{GENERIC_ALL, GENERIC_READ, MAXIMUM_ALLOWED};
 use client::Rights;
 use model::Win32Code;
 
+/// Stands for the right `operate`, which WSFC lacks.
+const GENERIC_EXECUTE: u32 = 0x2000_0000;
+
 /// The access level of a handle. The level of the object's handle applies, not that of the cluster handle. Each call is
 /// also checked against the cluster's current access list.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug)]
 pub enum Access {
     Read,
+    /// May start, stop and move things.
+    Operate,
     All,
 }
 
 impl Access {
-    /// The access mask that functions without "Ex" request.
-    pub const FULL: u32 = GENERIC_ALL;
+    /// The access mask that functions without "Ex" request: all that the caller may do, which has to be more than
+    /// reading.
+    pub const FULL: u32 = MAXIMUM_ALLOWED | GENERIC_EXECUTE;
 
     /// Returns the highest level for a caller with these rights. The service refuses callers that have no rights.
     pub fn highest(rights: Rights) -> Access {
-        if rights.contains(Rights::CHANGE) { Access::All } else { Access::Read }
+        if rights.contains(Rights::CHANGE) {
+            Access::All
+        } else if rights.contains(Rights::OPERATE) {
+            Access::Operate
+        } else {
+            Access::Read
+        }
     }
 
     pub fn mask(self) -> u32 {
         match self {
             Access::Read => GENERIC_READ,
+            Access::Operate => GENERIC_READ | GENERIC_EXECUTE,
             Access::All => GENERIC_ALL,
         }
     }
 
     /// Fails with ERROR_ACCESS_DENIED unless this level permits changes.
     pub fn require_full(self) -> Win32Result<()> {
-        if self == Access::All { Ok(()) } else { Err(Fail(Win32Code::ERROR_ACCESS_DENIED)) }
+        self.require(Access::All)
+    }
+
+    pub fn require(self, needed: Access) -> Win32Result<()> {
+        if self >= needed { Ok(()) } else { Err(Fail(Win32Code::ERROR_ACCESS_DENIED)) }
     }
 }
 
@@ -45,12 +62,13 @@ pub struct DesiredAccess {
 impl DesiredAccess {
     /// Parses an access mask. Zero is undefined in WSFC and is rejected.
     pub fn from_mask(desired: u32) -> Win32Result<DesiredAccess> {
-        const KNOWN: u32 = GENERIC_ALL | GENERIC_READ | MAXIMUM_ALLOWED;
+        const KNOWN: u32 = GENERIC_ALL | GENERIC_EXECUTE | GENERIC_READ | MAXIMUM_ALLOWED;
         if desired == 0 || desired & !KNOWN != 0 {
             return Err(Fail(Win32Code::ERROR_INVALID_PARAMETER));
         }
-        let min = if desired & GENERIC_ALL == 0 { Access::Read } else { Access::All };
-        let max = if desired & (GENERIC_ALL | MAXIMUM_ALLOWED) == 0 { Access::Read } else { Access::All };
+        let levels = [(GENERIC_ALL, Access::All), (GENERIC_EXECUTE, Access::Operate)];
+        let min = levels.into_iter().find(|(bit, _)| desired & bit != 0).map_or(Access::Read, |(_, level)| level);
+        let max = if desired & MAXIMUM_ALLOWED == 0 { min } else { Access::All };
         Ok(DesiredAccess { min, max })
     }
 
@@ -83,6 +101,10 @@ mod tests {
             assert_eq!(granted(desired, Access::Read), to_a_reader, "{desired:#x}");
             assert_eq!(granted(desired, Access::All), to_an_administrator, "{desired:#x}");
         }
+        let to_an_operator =
+            [Access::FULL, MAXIMUM_ALLOWED, GENERIC_READ, GENERIC_ALL].map(|it| granted(it, Access::Operate));
+        assert_eq!(to_an_operator, [Ok(Access::Operate), Ok(Access::Operate), Ok(Access::Read), DENIED]);
+        assert_eq!(granted(Access::FULL, Access::Read), DENIED);
         for bad in [0, 1, GENERIC_ALL | 1] {
             assert_eq!(granted(bad, Access::All), Err(Fail(Win32Code::ERROR_INVALID_PARAMETER)));
         }

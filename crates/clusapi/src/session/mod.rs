@@ -104,7 +104,12 @@ impl Cluster {
     /// any other error means that nothing was changed.
     pub fn change<T>(&self, call: impl AsyncFnOnce(Client) -> Result<T, Refusal>) -> Win32Result<T> {
         self.access.require_full()?;
-        let client = Client::clone(&self.client).with_reason(&reason::for_change(self)).for_one_change();
+        self.execute(call)
+    }
+
+    fn execute<T>(&self, call: impl AsyncFnOnce(Client) -> Result<T, Refusal>) -> Win32Result<T> {
+        let client =
+            Client::clone(&self.client).with_reason(&reason::for_change(self)).with_new_action().for_one_change();
         let result = runtime::block_on(call(client.clone()));
         self.mark_changed();
         Ok(result.map_err(|refusal| client.in_view_of_changes(refusal))?)
@@ -195,10 +200,25 @@ impl Opened {
     }
 
     pub fn change<T>(&self, call: impl AsyncFnOnce(Client, String) -> Result<T, Refusal>) -> Win32Result<T> {
-        // This handle's access level applies, not that of the cluster handle.
         self.access.require_full()?;
+        self.operate(call)
+    }
+
+    /// Like [`Opened::change`], for what the right `operate` allows.
+    pub fn operate<T>(&self, call: impl AsyncFnOnce(Client, String) -> Result<T, Refusal>) -> Win32Result<T> {
+        // This handle's access level applies, not that of the cluster handle.
+        self.access.require(Access::Operate)?;
         let cluster = self.cluster.with_access(self.access);
-        cluster.change(async |client| call(client, self.id.clone()).await).map_err(|fail| self.map_deleted(fail))
+        cluster.execute(async |client| call(client, self.id.clone()).await).map_err(|fail| self.map_deleted(fail))
+    }
+
+    /// Like [`Opened::change`], for a call that undoes its earlier requests when one fails, so that its error stands.
+    pub fn change_with_rollback<T>(
+        &self,
+        call: impl AsyncFnOnce(Client, String) -> Result<T, Refusal>,
+    ) -> Win32Result<T> {
+        let result = self.change(async |client, id| Ok(call(client, id).await))?;
+        result.map_err(|refusal| self.map_deleted(refusal.into()))
     }
 
     /// See [`Cluster::state`].

@@ -1,23 +1,34 @@
 //! Resolves the name that a program passes to OpenCluster to a connection.
 
-use client::{Client, Consistency, Endpoint};
+use crate::properties::encoding::find_string;
+use client::{Client, Consistency, Endpoint, Object, PropertyScope};
 use model::ports::DEFAULT_CLIENT_PORT;
 use model::{Refusal, Win32Code, fold};
-use std::net::{IpAddr, ToSocketAddrs};
+use resource_schema::{NETWORK_NAME, ResourceClass, aliases};
+use std::net::{IpAddr, Ipv4Addr, Ipv6Addr, ToSocketAddrs, UdpSocket};
 
 /// Connects by name. Tries, in order: a path, address or saved cluster name; the local cluster, by its name or a node's
-/// name or address; the saved clusters, in the same way; and a host with that name.
+/// name or address; the saved clusters, in the same way; the local cluster, by any other name or address of this
+/// machine, a node or a group; and a host with that name.
 pub async fn connect_to(name: &str) -> Result<Client, Refusal> {
+    // Windows writes `\\NAME` for a machine, and `.` for the local one.
+    let name = match name.trim_start_matches('\\') {
+        "." => "localhost",
+        name => name,
+    };
+    let is_ipv6 = name.trim_matches(['[', ']']).parse::<Ipv6Addr>().is_ok();
     let refusal = match Endpoint::parse(name) {
+        _ if is_ipv6 => Refusal::new(Win32Code::RPC_S_SERVER_UNAVAILABLE, format!("No cluster answers at {name}")),
         Ok(endpoint) => return Client::connect(&endpoint).await,
         Err(refusal) if refusal.code == Win32Code::ERROR_INVALID_NAME => return Err(refusal),
         Err(refusal) => refusal,
     };
-    let addresses = resolve(name);
-    if let Ok(local) = Client::connect(&Endpoint::meant()?).await
-        && matches_cluster(&local, name, &addresses).await
+    let name = name.trim_matches(['[', ']']).trim_end_matches('.');
+    let (addresses, local) = (resolve(name), Client::connect(&Endpoint::meant()?).await.ok());
+    if let Some(local) = &local
+        && matches_cluster(local, name, &addresses).await
     {
-        return Ok(local);
+        return Ok(local.clone());
     }
     let is_match = |host: &str| matches_host(host, name, &addresses);
     for endpoint in Endpoint::written_down(|cluster| same_host_name(cluster, name), is_match)? {
@@ -25,7 +36,46 @@ pub async fn connect_to(name: &str) -> Result<Client, Refusal> {
             return Ok(client);
         }
     }
-    Client::connect(&Endpoint::tcp(format!("{name}:{DEFAULT_CLIENT_PORT}"))).await.map_err(|_| refusal)
+    if let Some(local) = local
+        && (local.is_on_this_machine() && is_this_machine(name, &addresses)
+            || served_hosts(&local).await.unwrap_or_default().iter().any(|host| is_match(host)))
+    {
+        return Ok(local);
+    }
+    let host = if is_ipv6 { format!("[{name}]") } else { name.to_owned() };
+    Client::connect(&Endpoint::tcp(format!("{host}:{DEFAULT_CLIENT_PORT}"))).await.map_err(|_| refusal)
+}
+
+fn is_this_machine(name: &str, addresses: &[IpAddr]) -> bool {
+    // This sends nothing. The route to an address of its own has that address as its source.
+    let source_for = |address: IpAddr| {
+        let any: IpAddr = if address.is_ipv4() { Ipv4Addr::UNSPECIFIED.into() } else { Ipv6Addr::UNSPECIFIED.into() };
+        let socket = UdpSocket::bind((any, 0)).ok()?;
+        socket.connect((address, DEFAULT_CLIENT_PORT)).and_then(|()| socket.local_addr()).ok().map(|own| own.ip())
+    };
+    ["localhost", &crate::win32::computer_name::host_name()].iter().any(|own| same_host_name(own, name))
+        || addresses.iter().any(|address| address.is_loopback() || source_for(*address) == Some(*address))
+}
+
+/// Returns the addresses of all interfaces, and the names and addresses of all groups.
+async fn served_hosts(client: &Client) -> Result<Vec<String>, Refusal> {
+    let client = client.clone().with_consistency(Consistency::Local);
+    let addresses = client.network_interfaces().await?.into_iter().flat_map(|interface| interface.addresses);
+    let mut hosts = Vec::from_iter(addresses.filter_map(|address| address.split('/').next().map(String::from)));
+    for resource in client.resources().await? {
+        let names: &[&str] = match resource_schema::find(&resource.type_name) {
+            Some(known) if known.name == NETWORK_NAME => &["Name", "DnsName", "Aliases"],
+            Some(known) if known.class == ResourceClass::Network => &["Address"],
+            _ => continue,
+        };
+        // The resource may have been deleted since.
+        let properties =
+            client.properties(Object::Resource(&resource.id), PropertyScope::Private).await.unwrap_or_default();
+        for text in names.iter().filter_map(|name| find_string(&properties, name)) {
+            hosts.extend(aliases(&text).map(String::from));
+        }
+    }
+    Ok(hosts)
 }
 
 /// Returns true if the name matches the cluster or one of its nodes, according to the connected service's local state.

@@ -4,6 +4,7 @@
 pub mod child_process;
 pub mod command_line;
 pub mod compare_string;
+pub mod computer_name;
 pub mod create_process;
 pub mod event;
 pub mod file;

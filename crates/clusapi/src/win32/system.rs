@@ -1,4 +1,4 @@
-//! Basic Win32 functions (last error, LocalAlloc, closing keys and services), exported with the `quorate_` prefix.
+//! Basic Win32 functions (last error, LocalAlloc, time, closing keys and services), with the `quorate_` prefix.
 
 use crate::boundary::{last_error, set_last_error};
 use crate::registry::key;
@@ -8,6 +8,7 @@ use model::Win32Code;
 use std::collections::BTreeMap;
 use std::ffi::CString;
 use std::sync::{Mutex, PoisonError};
+use std::time::Duration;
 
 const _: sys::GetLastError = quorate_GetLastError;
 const _: sys::SetLastError = quorate_SetLastError;
@@ -56,6 +57,38 @@ pub unsafe extern "system" fn quorate_LocalFree(memory: sys::HLOCAL) -> sys::HLO
     // SAFETY: the caller got the memory from the same allocator.
     unsafe { libc::free(memory.cast::<c_void>()) };
     std::ptr::null_mut()
+}
+
+#[unsafe(no_mangle)]
+pub unsafe extern "system" fn quorate_Sleep(milliseconds: u32) {
+    std::thread::sleep(if milliseconds == sys::INFINITE {
+        Duration::MAX
+    } else {
+        Duration::from_millis(milliseconds.into())
+    });
+}
+
+/// Returns the milliseconds since the machine has started.
+#[unsafe(no_mangle)]
+pub unsafe extern "system" fn quorate_GetTickCount64() -> u64 {
+    let now = rustix::time::clock_gettime(rustix::time::ClockId::Boottime);
+    (now.tv_sec * 1000 + now.tv_nsec / 1_000_000).cast_unsigned()
+}
+
+#[unsafe(no_mangle)]
+pub unsafe extern "system" fn quorate_GetTickCount() -> u32 {
+    // SAFETY: the function takes no arguments.
+    unsafe { quorate_GetTickCount64() as u32 }
+}
+
+#[unsafe(no_mangle)]
+pub unsafe extern "system" fn quorate_GetCurrentProcessId() -> u32 {
+    std::process::id()
+}
+
+#[unsafe(no_mangle)]
+pub unsafe extern "system" fn quorate_GetCurrentThreadId() -> u32 {
+    rustix::thread::gettid().as_raw_pid().cast_unsigned()
 }
 
 /// Closes a service handle from this library. The service keeps running.

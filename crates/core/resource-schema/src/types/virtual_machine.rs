@@ -66,3 +66,9 @@ fn leftover(resource: &ResourceSettings<'_>) -> Leftover {
     let is_unreserved = resource.text(IMAGE).starts_with(DEVICES) && resource.is_off(USE_RESERVATIONS);
     if is_unreserved && resource.has_level(Version::THIRD) { Leftover::Exclusive } else { Leftover::Nothing }
 }
+
+/// Returns whether an instruction of a move asks for machines to be stopped instead of migrated.
+pub fn prevents_live_migration(type_name: &str, instruction: &model::Value) -> bool {
+    const LIVE_MIGRATION: model::Value = model::Value::Dword(4);
+    crate::find(type_name).is_some_and(|known| known.migrates) && *instruction != LIVE_MIGRATION
+}

@@ -13,6 +13,7 @@ use model::{
     Attempt, Epoch, GroupId, Incarnation, Message, NodeId, Refused, ResourceId, ResourceState, Value, Version, message,
 };
 use resource_schema::types::physical_disk::{LOGICAL_VOLUMES, LUKS_PASSPHRASE, MOUNT_POINTS};
+use resource_schema::types::virtual_machine::prevents_live_migration;
 use resource_schema::{PHYSICAL_DISK, ResourceClass, Start};
 
 /// The migration of one virtual machine.
@@ -35,10 +36,6 @@ pub enum MigrationStage {
 }
 
 use MigrationStage::{Copied, Copying, HandedOver};
-
-/// The CLUSTER_VM_MOVE_TYPE value for live migration, passed in the move parameter named after the resource type. Any
-/// other value stops the machines.
-const LIVE_MIGRATION: Value = Value::Dword(4);
 
 impl Apply<'_> {
     /// Starts a migration for a new move, replacing any earlier one. Only a single machine is migrated: with several,
@@ -64,10 +61,7 @@ impl Apply<'_> {
 
     /// Cancels the migration if the client's move parameters request a stop instead.
     pub(crate) fn apply_move_parameters(&mut self, group: GroupId, parameters: &[(String, Value)]) {
-        let stops = |(name, value): &(String, Value)| {
-            resource_schema::find(name).is_some_and(|known| known.migrates) && *value != LIVE_MIGRATION
-        };
-        if parameters.iter().any(stops) {
+        if parameters.iter().any(|(name, value)| prevents_live_migration(name, value)) {
             self.end_migrations(group);
         }
     }
