@@ -1,7 +1,7 @@
 //! Creates and removes the resources in the core cluster group that represent functions of the services themselves:
 //! witnesses and power agents. A resource whose setup fails is removed again.
 
-use crate::{Client, Object, PropertyChange, PropertyScope};
+use crate::{Client, CryptContainer, Object, PropertyChange, PropertyScope};
 use api::{keys, sealed};
 use model::flags::OfflineResourceFlags;
 use model::{Refusal, ResourceState, Value, Win32Code};
@@ -88,9 +88,13 @@ impl Client {
         }
     }
 
+    pub(crate) async fn property_container(&self, resource: &str) -> Result<CryptContainer, Refusal> {
+        self.crypt_container(resource, sealed::CONTAINER, "Quorate", 1, true).await
+    }
+
     /// Encrypts a secret for a private property of the resource.
     pub(crate) async fn seal(&self, resource: &str, secret: &str) -> Result<String, Refusal> {
-        let container = self.crypt_container(resource, sealed::CONTAINER, "Quorate", 1, true).await?;
+        let container = self.property_container(resource).await?;
         Ok(sealed::to_text(&self.encrypt(&container, secret.as_bytes()).await?))
     }
 

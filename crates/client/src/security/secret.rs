@@ -2,6 +2,7 @@
 
 use crate::{BatchStep, Client};
 use api::record::{SECRET_VALUE, SECRETS};
+use api::{keys, sealed};
 use model::hive::join;
 use model::secret::{NAME_BYTES_MAX, VALUE_BYTES_MAX, is_valid_name};
 use model::{Refusal, Value, Version, Win32Code};
@@ -27,6 +28,15 @@ impl Client {
         let value = Value::Sz(self.seal_for_cluster(value).await?);
         self.batch("", vec![BatchStep::CreateKey { path }, BatchStep::SetValue { name: SECRET_VALUE.into(), value }])
             .await
+    }
+
+    /// Returns the value of a secret. Requires full access, and a connection as for [`Client::set_secret`].
+    pub async fn secret_value(&self, name: &str) -> Result<String, Refusal> {
+        let damaged = || Refusal::new(Win32Code::ERROR_INVALID_DATA, format!("The secret \"{name}\" is damaged"));
+        let stored = self.value(&path_of(name)?, SECRET_VALUE).await?.texts().concat();
+        let container = self.property_container(&self.core_object(keys::CLUSTER_NAME_RESOURCE).await?).await?;
+        let plain = self.decrypt(&container, &sealed::from_text(&stored).ok_or_else(damaged)?).await?;
+        String::from_utf8(plain).map_err(|_| damaged())
     }
 
     /// Returns all secrets, sorted by name.

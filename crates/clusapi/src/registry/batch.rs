@@ -1,5 +1,6 @@
 //! Registry batches: atomic conditional writes, and reads from one consistent snapshot.
 
+use super::secrets;
 use crate::boundary::{Fail, Win32Result};
 use crate::ffi::{handle, marshal};
 use crate::registry::key::{self, OpenKey};
@@ -183,11 +184,12 @@ unsafe fn commit(batch: HREGBATCH, should_commit: bool, failed: *mut i32) -> Win
     let batch = handle::remove::<Batch>(batch)?;
     // SAFETY: the caller guarantees that its pointers are valid.
     unsafe { marshal::put(failed, -1) };
-    let steps = std::mem::take(&mut *batch.steps.lock().unwrap_or_else(PoisonError::into_inner));
+    let mut steps = std::mem::take(&mut *batch.steps.lock().unwrap_or_else(PoisonError::into_inner));
     if !should_commit || steps.is_empty() {
         return Ok(());
     }
     batch.key.require(KEY_SET_VALUE)?;
+    secrets::conceal_in_batch(&batch.key, &mut steps);
     let (key, mut step) = (&batch.key, None);
     let result = key.check_deleted(key.cluster.change(async |client| {
         let result = client.batch(&key.path, steps).await;
@@ -210,7 +212,12 @@ unsafe fn read_all(batch: HREGREADBATCH, flags: u32, reply: *mut HREGREADBATCHRE
     }
     let steps = std::mem::take(&mut *batch.steps.lock().unwrap_or_else(PoisonError::into_inner));
     let key = &batch.key;
-    let results = key.cluster.query(async |client| client.read_batch(&key.path, &steps).await)?;
+    let mut results = key.cluster.query(async |client| client.read_batch(&key.path, &steps).await)?;
+    for ((_, name), result) in steps.iter().zip(&mut results) {
+        if let ReadResult::Value(value) = result {
+            secrets::reveal(key, name, value)?;
+        }
+    }
     let records = steps.iter().zip(results).map(|((subkey, name), result)| record(subkey, name, result)).collect();
     // SAFETY: the caller guarantees that its pointers are valid.
     unsafe { marshal::put_required(reply, handle::insert(ReadReply { records, next: Mutex::new(0) })) }

@@ -1,10 +1,12 @@
 //! Keys of the cluster database: open, create, delete and enumerate.
 
+use super::secrets;
 use crate::boundary::{Fail, Win32Result};
 use crate::ffi::{file_time, handle, marshal};
 use crate::session::{Cluster, Group, NetInterface, Network, Node, ObjectHandle, Resource, close, map_deleted};
 use crate::sys::*;
 use client::Key;
+use model::Value;
 use model::hive::join;
 use model::{Refusal, Win32Code};
 use std::sync::Arc;
@@ -29,10 +31,22 @@ impl OpenKey {
 
     pub fn read(&self) -> Win32Result<Key> {
         let found = self.cluster.query(async |client| client.key(&self.path).await);
-        found.map_err(|Fail(code)| match code {
+        let mut key = found.map_err(|Fail(code)| match code {
             Win32Code::ERROR_FILE_NOT_FOUND => Fail(Win32Code::ERROR_KEY_DELETED),
             code => Fail(code),
-        })
+        })?;
+        key.values.iter_mut().try_for_each(|(name, value)| secrets::reveal(self, name, value))?;
+        Ok(key)
+    }
+
+    pub fn value(&self, name: &str) -> Win32Result<Value> {
+        let mut value = self.check_deleted(self.cluster.query(async |client| client.value(&self.path, name).await))?;
+        secrets::reveal(self, name, &mut value).map(|()| value)
+    }
+
+    pub fn set_value(&self, name: &str, mut value: Value) -> Win32Result<()> {
+        secrets::conceal(self, name, &mut value);
+        self.check_deleted(self.cluster.change(async |client| client.set_value(&self.path, name, value).await))
     }
 
     /// Passes a result through, but turns ERROR_FILE_NOT_FOUND into ERROR_KEY_DELETED if this key itself no longer

@@ -4,5 +4,6 @@ pub mod batch;
 pub mod batch_notify;
 pub mod key;
 pub mod key_security;
+mod secrets;
 pub mod value;
 pub mod value_tree;

@@ -20,7 +20,7 @@ exported! {
         let key = get_with(hkey, KEY_SET_VALUE)?;
         let name = marshal::read_opt_str(lpszvaluename)?.unwrap_or_default();
         let value = decode(dwtype, read_data(lpdata, cbdata)?)?;
-        key.check_deleted(key.cluster.change(async |client| { client.set_value(&key.path, &name, value).await }))
+        key.set_value(&name, value)
     }
 
     fn ClusterRegDeleteValue | ClusterRegDeleteValueEx(hkey: HKEY, lpszvaluename: PCWSTR) -> code u32 {
@@ -49,7 +49,7 @@ exported! {
     ) -> long i32 {
         let key = get_with(hkey, KEY_QUERY_VALUE)?;
         let name = marshal::read_opt_str(lpszvaluename)?.unwrap_or_default();
-        let value = key.check_deleted(key.cluster.query(async |client| { client.value(&key.path, &name).await }))?;
+        let value = key.value(&name)?;
         marshal::put(lpdwvaluetype, value.type_number());
         write_data(&value, lpdata, lpcbdata)
     }

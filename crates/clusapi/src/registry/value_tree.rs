@@ -1,5 +1,6 @@
 //! The values in a key and its subkeys: read as one snapshot and changed atomically.
 
+use super::secrets;
 use crate::boundary::{Fail, Win32Result};
 use crate::registry::key::OpenKey;
 use client::{BatchStep, Key};
@@ -57,7 +58,10 @@ pub struct StoredValues(BTreeMap<SortKey, (ValuePath, Value)>);
 impl StoredValues {
     /// Reads the values of the key and of its subkeys down to `depth`.
     pub fn read(key: &OpenKey, depth: u32) -> Win32Result<StoredValues> {
-        let keys = key.check_deleted(key.cluster.query(async |client| client.key_tree(&key.path, depth).await))?;
+        let mut keys = key.check_deleted(key.cluster.query(async |client| client.key_tree(&key.path, depth).await))?;
+        keys.iter_mut()
+            .flat_map(|it| &mut it.values)
+            .try_for_each(|(name, value)| secrets::reveal(key, name, value))?;
         Ok(StoredValues::from_keys(&key.path, keys))
     }
 
@@ -99,7 +103,8 @@ impl Changes {
 
     /// Applies all changes atomically. Unchanged values are skipped unless `force` is set.
     pub fn write(&self, key: &OpenKey, stored: &StoredValues, force: bool) -> Win32Result<()> {
-        let steps = self.steps(stored, force);
+        let mut steps = self.steps(stored, force);
+        secrets::conceal_in_batch(key, &mut steps);
         if steps.is_empty() {
             return Ok(());
         }

@@ -165,7 +165,7 @@ unsafe fn read(key: HKEY, name: PCWSTR) -> Win32Result<Value> {
     let key = key::get_with(key, KEY_QUERY_VALUE)?;
     // SAFETY: the caller guarantees that its pointers are valid.
     let name = unsafe { marshal::read_opt_str(name) }?.unwrap_or_default();
-    key.check_deleted(key.cluster.query(async |client| client.value(&key.path, &name).await))
+    key.value(&name)
 }
 
 fn or_default(found: Win32Result<Value>, default: Value) -> Win32Result<Value> {
@@ -193,7 +193,7 @@ unsafe fn set<T>(
     };
     let (copy, count) = (marshal::LocalMem::copy(&data)?, marshal::len_u32(data.len())?);
     if !is_already_stored(&key, &name, &value) {
-        key.check_deleted(key.cluster.change(async |client| client.set_value(&key.path, &name, value).await))?;
+        key.set_value(&name, value)?;
     }
     // SAFETY: the caller guarantees that its pointers are valid.
     unsafe {

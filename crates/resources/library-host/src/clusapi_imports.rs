@@ -31,6 +31,9 @@ pub(crate) struct ClusterApi {
     close_key: CloseKey,
     last_error: GetLastError,
     wait: WaitForSingleObject,
+    /// An older libclusapi lacks these two.
+    reveal_secrets: Option<unsafe extern "C" fn(Handle)>,
+    hide_secrets: Option<unsafe extern "C" fn(i32)>,
     /// Socket path of this node's service.
     socket: Vec<u16>,
     /// Handle of the cluster database's root key, or 0 until it is opened.
@@ -47,6 +50,8 @@ impl ClusterApi {
             close_key: export(file, c"ClusterRegCloseKey")?,
             last_error: export(file, c"quorate_GetLastError")?,
             wait: export(file, c"quorate_WaitForSingleObject")?,
+            reveal_secrets: export(file, c"quorate_RevealSecrets"),
+            hide_secrets: export(file, c"quorate_HideSecrets"),
             socket: format_message::to_wide(socket),
             root: Mutex::new(0),
         })
@@ -67,7 +72,19 @@ impl ClusterApi {
             (self.create_key)(key, parameters.as_ptr(), 0, KEY_ALL_ACCESS, null_mut(), &raw mut subkey, null_mut())
         };
         self.close_key(subkey);
+        if let Some(reveal) = self.reveal_secrets {
+            // SAFETY: the handle is only a number and is not dereferenced.
+            unsafe { reveal(key) };
+        }
         Ok(key)
+    }
+
+    /// While this is on, the calling thread reads the references to secrets instead of their values.
+    pub(crate) fn hide_secrets(&self, is_hiding: bool) {
+        if let Some(hide) = self.hide_secrets {
+            // SAFETY: the argument is a plain number.
+            unsafe { hide(is_hiding.into()) };
+        }
     }
 
     fn root(&self) -> Result<Handle, Win32Code> {

@@ -15,6 +15,9 @@ use std::sync::Mutex;
 /// Maximum size of the output buffer for one control call.
 const OUTPUT_BYTES_MAX: u32 = 1024 * 1024;
 
+/// CLUSCTL_RESOURCE_GET_RO_PRIVATE_PROPERTIES and CLUSCTL_RESOURCE_GET_PRIVATE_PROPERTIES.
+const PROPERTY_LISTINGS: [u32; 2] = [0x0100_007D, 0x0100_0081];
+
 /// A control call that has not completed. The library may hold pointers into `input`, `output` and `size`.
 struct Pending {
     resource: u32,
@@ -84,6 +87,7 @@ pub(crate) fn call_resource(library: &Library, resource: &Resource, call: u64, c
     let (code, id) = (control.code, resource.id());
     let Buffers { context, input, output, size } = register_call(resource.number, call, control);
     let mut is_async: Truth = 0;
+    library.cluster.iter().for_each(|cluster| cluster.hide_secrets(PROPERTY_LISTINGS.contains(&code)));
     // SAFETY: the resource is open, and the buffers live until the call completes.
     let result = unsafe {
         match library.functions.resource_control {
@@ -96,6 +100,7 @@ pub(crate) fn call_resource(library: &Library, resource: &Resource, call: u64, c
             }
         }
     };
+    library.cluster.iter().for_each(|cluster| cluster.hide_secrets(false));
     if is_async == 0 {
         finish(context, result);
     }
