@@ -7,8 +7,8 @@ use model::property::row::{SWITCH, dword, text};
 
 pub const TYPE: BuiltInType = BuiltInType {
     private: &[
-        dword("ArbitrationDelay", 6, Within(0, 60), "kept for old clients; has no effect").unit("s"),
-        dword("ImpersonateCNO", 1, SWITCH, "kept for old clients; has no effect").read_only(),
+        dword("ArbitrationDelay", 6, Within(0, 60), "no effect; kept for old clients").unit("s"),
+        dword("ImpersonateCNO", 1, SWITCH, "no effect; kept for old clients").read_only(),
         text(SHARE_PATH, "the directory, with the same path on every node").required(),
     ],
     level: 2,

@@ -15,7 +15,7 @@ pub const TYPE: BuiltInType = BuiltInType {
         GROUP,
         HEALTH_CHECK,
         HEALTH_CHECK_TIMEOUT,
-        dword("InteractWithDesktop", 0, SWITCH, "kept for old clients; has no effect"),
+        dword("InteractWithDesktop", 0, SWITCH, "no effect; kept for old clients"),
         LIMITS,
         MEMORY_LIMIT,
         SHELL,

@@ -12,7 +12,12 @@ pub const IPV4_TYPE: BuiltInType = BuiltInType {
         text(DHCP_SERVER, "DHCP server that assigned the address").read_only(),
         text(DHCP_MASK, "subnet mask assigned by DHCP").read_only(),
         dword("EnableDhcp", 0, SWITCH, "obtain the address from DHCP"),
-        dword("EnableNetBIOS", 1, WithinOr(0, 1, &[(2, "as the adapter")]), "NetBIOS on this address"),
+        dword(
+            "EnableNetBIOS",
+            1,
+            WithinOr(0, 1, &[(2, "as the adapter")]),
+            "no effect; in WSFC: NetBIOS on this address",
+        ),
         file_time(LEASE_EXPIRES, "end of the DHCP lease").read_only(),
         file_time(LEASE_OBTAINED, "start of the DHCP lease").read_only(),
         text("Network", "network, by interface name or subnet; if empty, the one that contains the address"),

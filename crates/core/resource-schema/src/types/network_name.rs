@@ -7,10 +7,15 @@ use model::property::row::{ALL_BITS, SWITCH, binary, dword, file_time, list, tex
 
 pub const TYPE: BuiltInType = BuiltInType {
     private: &[
-        dword("ADAware", ALL_BITS, WithinOr(0, 2, &[(ALL_BITS, "not set")]), "how the name is stored in the directory"),
+        dword(
+            "ADAware",
+            ALL_BITS,
+            WithinOr(0, 2, &[(ALL_BITS, "not set")]),
+            "no effect; in WSFC: how the name is stored in the directory",
+        ),
         text(ALIASES, "additional names, separated by commas"),
-        text("CreatingDC", "directory server that created the computer object").read_only(),
-        text("CryptoContainerGUID", "id of the key container").read_only(),
+        text("CreatingDC", "no effect; in WSFC: directory server that created the computer object").read_only(),
+        text("CryptoContainerGUID", "no effect; in WSFC: id of the key container").read_only(),
         text(DNS_NAME, "DNS label; if not set, Name"),
         list(DNS_RECORDS, "the records registered in the DNS: names, and addresses with a reverse record")
             .read_only()
@@ -19,16 +24,28 @@ pub const TYPE: BuiltInType = BuiltInType {
         dword(TTL, 1200, Any, "time to live of the host record").unit("s"),
         file_time("LastDNSUpdateTime", "last registration in DNS").read_only(),
         text(NAME, "the name").required(),
-        text("ObjectGUID", "id of the computer object").read_only(),
+        text("ObjectGUID", "no effect; in WSFC: id of the computer object").read_only(),
         dword(REVERSE, 0, SWITCH, "also register reverse records"),
         dword(ALL_ADDRESSES, 0, SWITCH, "register the address of every provider, online or not"),
-        dword("RemapPipeNames", 0, SWITCH, "map pipe names to the name"),
-        binary("ResourceData", "secret of the computer object").read_only(),
+        dword("RemapPipeNames", 0, SWITCH, "no effect; in WSFC: map pipe names to the name"),
+        binary("ResourceData", "no effect; in WSFC: secret of the computer object").read_only(),
         dword("StatusDNS", ALL_BITS, Any, "result code of the last registration in DNS").read_only(),
-        dword("StatusKerberos", ALL_BITS, Any, "result code of the last registration in the directory").read_only(),
-        dword("StatusNetBIOS", ALL_BITS, Any, "result code of the last NetBIOS registration").read_only(),
-        dword("TimerCallbackAdditionalThreshold", 5, Within(0, 0x7FFF_FFFF), "time added to the registration timer"),
-        text("VcoContainer", "directory container of the computer object").read_only(),
+        dword(
+            "StatusKerberos",
+            ALL_BITS,
+            Any,
+            "no effect; in WSFC: result code of the last registration in the directory",
+        )
+        .read_only(),
+        dword("StatusNetBIOS", ALL_BITS, Any, "no effect; in WSFC: result code of the last NetBIOS registration")
+            .read_only(),
+        dword(
+            "TimerCallbackAdditionalThreshold",
+            5,
+            Within(0, 0x7FFF_FFFF),
+            "no effect; in WSFC: time added to the registration timer",
+        ),
+        text("VcoContainer", "no effect; in WSFC: directory container of the computer object").read_only(),
     ],
     required_class: Some(ResourceClass::Network),
     reconfigurable: &[ALIASES, TTL, REVERSE, ALL_ADDRESSES],

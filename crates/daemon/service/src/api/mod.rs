@@ -301,6 +301,7 @@ impl ClientApi {
         if library_hooks::applies_to(&command) {
             told = Box::pin(library_hooks::before(self, &command, only_at_event)).await?;
         }
+        tracing::debug!(id = ?request.id, requester = ?request.requester, "executing a request");
         let result = self.execute_registering_agents(request, command, only_at_event).await;
         if result.is_err() && !told.is_empty() {
             Box::pin(library_hooks::undelete(self, told)).await;

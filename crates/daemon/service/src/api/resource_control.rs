@@ -82,6 +82,10 @@ pub async fn handle_locally(api: &ClientApi, request: ControlResourceRequest) ->
         // This node may not have applied a recent change yet.
         published = api.router.read().await.unwrap_or(published);
     }
+    if published.state.hive().value("", "LogResourceControls") == Some(&model::Value::Dword(1)) {
+        let ControlResourceRequest { resource, resource_type, code, .. } = &request;
+        tracing::info!(resource, resource_type, "control code {code:#010X}");
+    }
     match node_controls::handler(&published.state, &request) {
         Some(handler) => Box::pin(handler.answer(api, &published.state, &request)).await,
         None => api.router.controls.control(&request, open_parameters(&published.state, &request)).await,

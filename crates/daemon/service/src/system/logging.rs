@@ -1,5 +1,5 @@
 //! Sets up logging: human-readable text or JSON to stderr, or structured entries if stderr is the systemd journal.
-//! Filtered by `QUORATE_LOG` (default `info`).
+//! Filtered by `QUORATE_LOG`, or else by the cluster's ClusterLogLevel.
 
 use crate::system::journald::Journal;
 use crate::system::log_queue::LogQueue;
@@ -12,6 +12,7 @@ use tracing::Level;
 use tracing_subscriber::filter::Targets;
 use tracing_subscriber::layer::SubscriberExt;
 use tracing_subscriber::util::SubscriberInitExt;
+use tracing_subscriber::{Registry, reload};
 
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum LogFormat {
@@ -25,10 +26,21 @@ const JOURNAL_TIMEOUT: Duration = Duration::from_secs(5);
 /// The end of what went to standard error, which cannot be read back.
 static RECENT: Mutex<VecDeque<u8>> = Mutex::new(VecDeque::new());
 static QUEUE: OnceLock<LogQueue> = OnceLock::new();
+/// Not set if `QUORATE_LOG` is.
+static FILTER: OnceLock<reload::Handle<Targets, Registry>> = OnceLock::new();
 
 /// Installs the process-wide logger. A second call has no effect.
 pub fn start(format: LogFormat) {
     QUEUE.get_or_init(|| install(format));
+}
+
+/// Changes what is logged from now on. The details of libraries stay out, because they may include what clients send.
+pub fn set_level(level: Level) {
+    let own = ["service", "transport"].map(|target| (target, level));
+    if let Some(filter) = FILTER.get() {
+        // This fails only if another logger was installed first.
+        drop(filter.reload(Targets::new().with_default(level.min(Level::INFO)).with_targets(own)));
+    }
 }
 
 /// Waits a moment for queued lines. Call this before the process exits or is replaced.
@@ -58,7 +70,11 @@ pub async fn recent_lines() -> Option<Vec<u8>> {
 
 fn install(format: LogFormat) -> LogQueue {
     let configured = std::env::var("QUORATE_LOG").ok().and_then(|configured| configured.parse::<Targets>().ok());
-    let filter = configured.unwrap_or_else(|| Targets::new().with_default(Level::INFO));
+    let (filter, handle) =
+        reload::Layer::new(configured.clone().unwrap_or_else(|| Targets::new().with_default(Level::INFO)));
+    if configured.is_none() {
+        FILTER.get_or_init(|| handle);
+    }
     let registry = tracing_subscriber::registry().with(filter);
     if format == LogFormat::Human
         && let Some(journal) = Journal::connect_if_stderr()

@@ -6,6 +6,7 @@ pub(crate) mod autoactivation;
 pub mod backups;
 pub(crate) mod descriptions;
 pub(crate) mod library_notifications;
+pub(crate) mod log_level;
 pub(crate) mod node_loss;
 pub(crate) mod online_changes;
 pub(crate) mod systemd_units;

@@ -32,16 +32,33 @@ pub(in crate::property) const CLUSTER: &[Property] = &[
     )
     .unit("s")
     .read_only(),
-    dword("ClusSvcRegroupOpeningTimeout", 5, Within(1, 20), "timeout of the opening stage of a membership change")
+    dword(
+        "ClusSvcRegroupOpeningTimeout",
+        5,
+        Within(1, 20),
+        "no effect; in WSFC: timeout of the opening stage of a membership change",
+    )
+    .unit("s")
+    .read_only(),
+    dword("ClusSvcRegroupPruningTimeout", 5, Within(1, 30), "no effect; in WSFC: time to wait for full connectivity")
         .unit("s")
         .read_only(),
-    dword("ClusSvcRegroupPruningTimeout", 5, Within(1, 30), "time to wait for full connectivity").unit("s").read_only(),
-    dword("ClusSvcRegroupStageTimeout", 5, Within(2, 30), "timeout of one stage of a membership change")
-        .unit("s")
-        .read_only(),
-    dword("ClusSvcRegroupTickInMilliseconds", 300, Within(50, 1000), "interval between membership messages")
-        .unit("ms")
-        .read_only(),
+    dword(
+        "ClusSvcRegroupStageTimeout",
+        5,
+        Within(2, 30),
+        "no effect; in WSFC: timeout of one stage of a membership change",
+    )
+    .unit("s")
+    .read_only(),
+    dword(
+        "ClusSvcRegroupTickInMilliseconds",
+        300,
+        Within(50, 1000),
+        "no effect; in WSFC: interval between membership messages",
+    )
+    .unit("ms")
+    .read_only(),
     dword("ClusterEnforcedAntiAffinity", 0, SWITCH, "AntiAffinityClassNames is a hard rule"),
     dword("ClusterFunctionalLevel", 0, Any, "level at which the cluster operates").read_only(),
     dword(
@@ -51,7 +68,12 @@ pub(in crate::property) const CLUSTER: &[Property] = &[
         "how long a group waits for its preferred node at cluster start",
     )
     .unit("s"),
-    dword("ClusterLogLevel", 3, Within(0, 5), "no effect; in WSFC: verbosity of the cluster log"),
+    dword(
+        "ClusterLogLevel",
+        3,
+        Within(0, 5),
+        "what the services log: 0 or 1 errors, 2 warnings, 3 information, 4 or 5 details",
+    ),
     dword("ClusterLogSize", 300, Within(8, 1024), "no effect; in WSFC: size of the cluster log of a node").unit("MB"),
     dword("ClusterUpgradeVersion", 0, Any, "upgrade revision within the functional level").read_only(),
     dword(
@@ -135,7 +157,7 @@ pub(in crate::property) const CLUSTER: &[Property] = &[
         "no effect; in WSFC: what happens when the service hangs",
     ),
     dword("IgnorePersistentStateOnStartup", 0, SWITCH, "bring no group online at cluster start"),
-    dword("LogResourceControls", 0, SWITCH, "no effect; in WSFC: log control codes sent to resources"),
+    dword("LogResourceControls", 0, SWITCH, "log the control codes that programs send to resources"),
     dword(
         "LowerQuorumPriorityNodeId",
         0,
@@ -158,11 +180,12 @@ pub(in crate::property) const CLUSTER: &[Property] = &[
         "PlacementOptions",
         0,
         Within(0, 0x3FF),
-        "bits: 1 virtual machines do not depend on shared volumes, 2 count offline virtual machines, 4 ignore memory, 8 ignore CPU",
+        "bits: 2 count offline virtual machines, 4 ignore memory, 8 ignore CPU; the others have no effect",
     ),
     dword("PlumbAllCrossSubnetRoutes", 0, Within(0, 2), "no effect; in WSFC: try every route between subnets"),
     text("PreferredSite", "name of the preferred site"),
-    dword("PreventQuorum", 0, SWITCH, "the node was started so that it cannot form a cluster").read_only(),
+    dword("PreventQuorum", 0, SWITCH, "no effect; in WSFC: the node was started so that it cannot form a cluster")
+        .read_only(),
     dword(
         "QuarantineDuration",
         7200,
@@ -176,7 +199,13 @@ pub(in crate::property) const CLUSTER: &[Property] = &[
         Any,
         "number of unexpected exits of a node's service within an hour at which the node is quarantined; 0 for no limit",
     ),
-    dword("QuorumArbitrationTimeMax", 20, Within(1, 3600), "maximum time to arbitrate for the witness").unit("s"),
+    dword(
+        "QuorumArbitrationTimeMax",
+        20,
+        Within(1, 3600),
+        "no effect; in WSFC: maximum time to arbitrate for the witness",
+    )
+    .unit("s"),
     dword(
         "QuorumArbitrationTimeMin",
         7,

@@ -15,8 +15,8 @@ pub(in crate::property) const GROUP: &[Property] = &[
         Listed(&[(0, "prevent"), (1, "allow")]),
         "whether the group fails back to a preferred owner automatically; needs a list of preferred owners",
     ),
-    qword("CCFEpoch", 0, "epoch of client access continuity, low part"),
-    qword("CCFEpochHigh", 0, "epoch of client access continuity, high part"),
+    qword("CCFEpoch", 0, "no effect; in WSFC: epoch of client access continuity, low part"),
+    qword("CCFEpochHigh", 0, "no effect; in WSFC: epoch of client access continuity, high part"),
     dword(
         "ColdStartSetting",
         0,
@@ -49,7 +49,7 @@ pub(in crate::property) const GROUP: &[Property] = &[
         Any,
         "maximum number of failovers within FailoverPeriod; 0xFFFFFFFF for the number of nodes minus one",
     ),
-    dword("FaultDomain", 0, Any, "fault domain index in an availability set"),
+    dword("FaultDomain", 0, Any, "no effect; in WSFC: fault domain index in an availability set"),
     list("ForbiddenNodes", "names of the nodes on which the group never runs").since(3),
     dword("GroupStartDelay", 0, Within(0, 1_800_000), "delay before the group is brought online").unit("ms"),
     dword("GroupType", 9999, Any, "what the group is for (CLUSGROUP_TYPE)").read_only(),
@@ -68,7 +68,7 @@ pub(in crate::property) const GROUP: &[Property] = &[
     text("OnActiveCommand", "shell command that a node runs when the group has come online there").since(3),
     text("OnStandbyCommand", "shell command that a node runs when it loses the group, or starts without it").since(3),
     dword("PersistentState", 0, SWITCH, "bring the group online when the cluster forms"),
-    dword("PlacementOptions", 0, SWITCH, "1 excludes the group from balancing"),
+    dword("PlacementOptions", 0, SWITCH, "no effect; in WSFC: 1 excludes the group from balancing"),
     text("PreferredSite", "name of the preferred site"),
     dword(
         "Priority",
@@ -85,5 +85,5 @@ pub(in crate::property) const GROUP: &[Property] = &[
     .unit("s"),
     qword("StatusInformation", 0, "bits of CLUSGRP_STATUS").read_only(),
     dword("StopWhenChecksFail", 0, SWITCH, "stop the group while its node checks forbid every node").since(3),
-    dword("UpdateDomain", 0, Any, "update domain index in an availability set"),
+    dword("UpdateDomain", 0, Any, "no effect; in WSFC: update domain index in an availability set"),
 ];

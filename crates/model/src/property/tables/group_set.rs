@@ -5,12 +5,12 @@ use crate::property::Range::{Any, Listed};
 use crate::property::row::{ALL_BITS, SWITCH, dword, list, qword, text};
 
 pub(in crate::property) const GROUP_SET: &[Property] = &[
-    dword("FaultDomains", 0, Any, "fault domains over which an availability set spreads its groups"),
-    dword("IsAvailabilitySet", 0, SWITCH, "the set spreads its groups over fault and update domains"),
+    dword("FaultDomains", 0, Any, "number of values of FaultDomain that an availability set gives its groups"),
+    dword("IsAvailabilitySet", 0, SWITCH, "its groups get fault and update domains, which do not affect placement"),
     dword("IsGlobal", 0, SWITCH, "every other set and group starts after this one"),
     text("Name", "name"),
-    list("NodeDomainInfo", "fault and update domain of each node").read_only(),
-    dword("ReserveSpareNode", 0, SWITCH, "an availability set keeps one node free"),
+    list("NodeDomainInfo", "no effect; in WSFC: fault and update domain of each node").read_only(),
+    dword("ReserveSpareNode", 0, SWITCH, "no effect; in WSFC: an availability set keeps one node free"),
     dword(
         "StartupCount",
         ALL_BITS,
@@ -30,5 +30,5 @@ pub(in crate::property) const GROUP_SET: &[Property] = &[
         "state that a group must reach to count towards StartupCount",
     ),
     qword("StatusInformation", 0, "bits: 1 enough groups pending, 2 enough groups online").read_only(),
-    dword("UpdateDomains", 0, Any, "update domains over which an availability set spreads its groups"),
+    dword("UpdateDomains", 0, Any, "number of values of UpdateDomain that an availability set gives its groups"),
 ];

@@ -33,7 +33,7 @@ pub(in crate::property) const RESOURCE: &[Property] = &[
     )
     .unit("ms"),
     dword("MemoryNeeded", 0, Any, "memory the resource needs; 0 for no requirement").unit("MB"),
-    dword("MonitorProcessId", 0, Any, "process id of the resource host").read_only(),
+    dword("MonitorProcessId", 0, Any, "no effect; in WSFC: process id of the resource host").read_only(),
     text("Name", "name").read_only(),
     dword(
         "PendingTimeout",
@@ -43,8 +43,8 @@ pub(in crate::property) const RESOURCE: &[Property] = &[
     )
     .unit("ms"),
     dword("PersistentState", 0, SWITCH, "bring the resource online with its group; defaults to the group's value"),
-    qword("ResourceSpecificData1", 0, "set by the type").read_only(),
-    qword("ResourceSpecificData2", 0, "set by the type").read_only(),
+    qword("ResourceSpecificData1", 0, "no effect; in WSFC: set by the type").read_only(),
+    qword("ResourceSpecificData2", 0, "no effect; in WSFC: set by the type").read_only(),
     text("ResourceSpecificStatus", "text set by the type").read_only(),
     dword(
         "RestartAction",

@@ -72,7 +72,7 @@ fn properties_page_is_up_to_date() {
 }
 
 #[test]
-fn writable_property_is_used_or_says_that_it_has_no_effect() {
+fn property_is_used_or_says_that_it_has_no_effect() {
     let is_user = |file: &str| {
         let others =
             ["tests", "/property/tables", "crates/testing", "crates/windows", "config-import", "objects/properties.rs"];
@@ -80,7 +80,13 @@ fn writable_property_is_used_or_says_that_it_has_no_effect() {
     };
     let sources = tidy::rust_sources().into_iter().map(|path| tidy::read(&path));
     let source = String::from_iter(sources.filter(|(file, _)| is_user(file)).map(|(_, text)| text));
-    let rows = ObjectKind::ALL.into_iter().flat_map(table).filter(|row| row.access == Access::ReadWrite);
-    let unused = rows.filter(|row| row.has_effect() && !source.contains(&format!("\"{}\"", row.name)));
+    // The tables of the resource types are among the sources, and a row is no use.
+    let rows = ["dword(", "qword(", "text(", "list(", "binary(", "file_time("];
+    let is_row =
+        |before: &str| rows.iter().any(|row| before.trim_end().strip_suffix(row).is_some_and(|it| it.ends_with("  ")));
+    let is_used = |name: &str| source.match_indices(&format!("\"{name}\"")).any(|(at, _)| !is_row(&source[..at]));
+    let constants = ["EnableSharedVolumes"];
+    let effective = every_table().flat_map(|(_, table)| table).filter(|row| row.has_effect());
+    let unused = effective.filter(|row| !constants.contains(&row.name) && !is_used(row.name));
     assert_eq!(Vec::from_iter(unused.map(|row| row.name)), Vec::<&str>::new());
 }
