@@ -2,24 +2,20 @@
 
 use std::path::Path;
 
-/// Constants that programs may use although no cluster function returns them. The driver codes (`STATUS_*`) are omitted
-/// because they would double the generation time.
-const CONSTANTS: &[&str] = &["ERROR_*", "WAIT_*", "NO_ERROR", "STILL_ACTIVE", "S_*", "E_*"];
+const NAME_LISTS: [&str; 2] = ["../clusapi/bindings.txt", "bindings.txt"];
 
 fn main() {
     println!("cargo:rerun-if-changed=build.rs");
-    println!("cargo:rerun-if-changed=../clusapi/bindings.txt");
+    NAME_LISTS.iter().for_each(|list| println!("cargo:rerun-if-changed={list}"));
     if std::env::var_os("CARGO_CFG_WINDOWS").is_some() {
         return;
     }
     let out = Path::new(&std::env::var_os("OUT_DIR").expect("cargo sets it")).join("bindings.rs");
-    let names = std::fs::read_to_string("../clusapi/bindings.txt").expect("it is in this repository");
+    let names = NAME_LISTS.map(|list| std::fs::read_to_string(list).expect("it is in this repository")).concat();
     let names = names.lines().filter(|line| !line.is_empty() && !line.starts_with('#'));
     let out = out.to_str().expect("cargo's folders have names of text");
     let options = ["--in", "default", "--out", out, "--no-deps", "--no-allow", "--no-comment", "--filter"];
-    let constants: Vec<String> = CONSTANTS.iter().map(|name| format!("Windows.Win32.Foundation.{name}")).collect();
-    let constants = constants.iter().map(String::as_str);
-    let warnings = windows_bindgen::bindgen(options.into_iter().chain(names).chain(constants));
+    let warnings = windows_bindgen::bindgen(options.into_iter().chain(names));
     assert!(warnings.is_empty(), "something is missing in the bindings:\n{warnings}");
     let bindings = std::fs::read_to_string(out).expect("it was just written");
     std::fs::write(Path::new(out).with_file_name("aliases.rs"), aliases(&bindings))

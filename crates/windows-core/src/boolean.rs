@@ -4,7 +4,7 @@ use crate::{Error, Result};
 
 /// A Win32 boolean: 0 is false, and any other value is true.
 #[repr(transparent)]
-#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash)]
 #[must_use]
 pub struct BOOL(pub i32);
 
@@ -60,5 +60,23 @@ impl core::ops::Not for BOOL {
 
     fn not(self) -> BOOL {
         BOOL::from(!self.as_bool())
+    }
+}
+
+impl From<&bool> for BOOL {
+    fn from(value: &bool) -> BOOL {
+        BOOL::from(*value)
+    }
+}
+
+impl From<&BOOL> for bool {
+    fn from(value: &BOOL) -> bool {
+        value.as_bool()
+    }
+}
+
+impl PartialEq<BOOL> for bool {
+    fn eq(&self, other: &BOOL) -> bool {
+        other == self
     }
 }

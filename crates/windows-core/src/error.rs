@@ -2,11 +2,12 @@
 
 use crate::HRESULT;
 use core::fmt;
+use std::io::ErrorKind;
 
 crate::link!("kernel32.dll" "system" fn GetLastError() -> u32);
 
 /// An error code with an optional message.
-#[derive(Clone, PartialEq, Eq)]
+#[derive(Clone, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub struct Error {
     code: HRESULT,
     message: String,
@@ -17,11 +18,11 @@ impl Error {
         Error { code, message: message.as_ref().to_owned() }
     }
 
-    pub fn empty() -> Error {
+    pub const fn empty() -> Error {
         Error::from_hresult(HRESULT(0))
     }
 
-    pub fn from_hresult(code: HRESULT) -> Error {
+    pub const fn from_hresult(code: HRESULT) -> Error {
         Error { code, message: String::new() }
     }
 
@@ -95,4 +96,41 @@ impl From<std::string::FromUtf8Error> for Error {
     }
 }
 
+impl From<core::num::TryFromIntError> for Error {
+    fn from(_: core::num::TryFromIntError) -> Error {
+        Error::from_hresult(HRESULT::from_win32(ERROR_INVALID_DATA))
+    }
+}
+
+/// An errno is no Win32 code, so this goes by the kind of the error, and keeps its text.
+impl From<std::io::Error> for Error {
+    fn from(error: std::io::Error) -> Error {
+        let error = match error.downcast::<Error>() {
+            Ok(own) => return own,
+            Err(other) => other,
+        };
+        let code = match error.kind() {
+            ErrorKind::NotFound => ERROR_FILE_NOT_FOUND,
+            ErrorKind::PermissionDenied => ERROR_ACCESS_DENIED,
+            ErrorKind::InvalidData => ERROR_INVALID_DATA,
+            ErrorKind::InvalidInput => ERROR_INVALID_PARAMETER,
+            ErrorKind::BrokenPipe => ERROR_BROKEN_PIPE,
+            ErrorKind::StorageFull => ERROR_DISK_FULL,
+            ErrorKind::AlreadyExists => ERROR_ALREADY_EXISTS,
+            ErrorKind::TimedOut => ERROR_TIMEOUT,
+            _ => E_UNEXPECTED,
+        };
+        Error::new(HRESULT::from_win32(code), error.to_string())
+    }
+}
+
+const ERROR_FILE_NOT_FOUND: u32 = 2;
+const ERROR_ACCESS_DENIED: u32 = 5;
+const ERROR_INVALID_DATA: u32 = 13;
+pub(crate) const ERROR_INVALID_PARAMETER: u32 = 87;
+const ERROR_BROKEN_PIPE: u32 = 109;
+const ERROR_DISK_FULL: u32 = 112;
+const ERROR_ALREADY_EXISTS: u32 = 183;
 const ERROR_NO_UNICODE_TRANSLATION: u32 = 1113;
+const ERROR_TIMEOUT: u32 = 1460;
+const E_UNEXPECTED: u32 = 0x8000_FFFF;

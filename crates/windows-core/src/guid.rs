@@ -1,6 +1,9 @@
 //! The Win32 [`GUID`] type.
 
+use crate::error::ERROR_INVALID_PARAMETER;
+use crate::{Error, HRESULT, Result};
 use core::fmt;
+use std::io::Read;
 
 /// A globally unique identifier, in the layout of the C interface.
 #[repr(C)]
@@ -13,6 +16,14 @@ pub struct GUID {
 }
 
 impl GUID {
+    /// Returns a random GUID, of version 4.
+    pub fn new() -> Result<GUID> {
+        let mut bytes = [0; 16];
+        std::fs::File::open("/dev/urandom")?.read_exact(&mut bytes)?;
+        (bytes[6], bytes[8]) = (bytes[6] & 0x0F | 0x40, bytes[8] & 0x3F | 0x80);
+        Ok(GUID::from_u128(u128::from_be_bytes(bytes)))
+    }
+
     pub const fn zeroed() -> GUID {
         GUID::from_values(0, 0, 0, [0; 8])
     }
@@ -51,5 +62,22 @@ impl fmt::Debug for GUID {
 impl From<u128> for GUID {
     fn from(uuid: u128) -> GUID {
         GUID::from_u128(uuid)
+    }
+}
+
+impl From<GUID> for u128 {
+    fn from(guid: GUID) -> u128 {
+        guid.to_u128()
+    }
+}
+
+/// Accepts what `Debug` prints, in either case.
+impl TryFrom<&str> for GUID {
+    type Error = Error;
+
+    fn try_from(text: &str) -> Result<GUID> {
+        let guid = u128::from_str_radix(&text.replace('-', ""), 16).ok().map(GUID::from_u128);
+        guid.filter(|guid| format!("{guid:?}").eq_ignore_ascii_case(text))
+            .ok_or_else(|| HRESULT::from_win32(ERROR_INVALID_PARAMETER).into())
     }
 }

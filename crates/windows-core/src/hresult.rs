@@ -14,6 +14,7 @@ crate::link!("kernel32.dll" "system" fn ErrorName(code: u32) -> *const c_char);
 pub struct HRESULT(pub i32);
 
 const FACILITY_WIN32: u32 = 0x8007_0000;
+const FACILITY_NT_BIT: i32 = 0x1000_0000;
 
 impl HRESULT {
     pub const fn is_ok(self) -> bool {
@@ -46,6 +47,18 @@ impl HRESULT {
         self.ok().expect(message);
     }
 
+    pub fn map<F: FnOnce() -> T, T>(self, on_success: F) -> Result<T> {
+        self.ok().map(|()| on_success())
+    }
+
+    pub fn and_then<F: FnOnce() -> Result<T>, T>(self, on_success: F) -> Result<T> {
+        self.ok().and_then(|()| on_success())
+    }
+
+    pub const fn from_nt(status: i32) -> HRESULT {
+        HRESULT(if status < 0 { status | FACILITY_NT_BIT } else { status })
+    }
+
     pub const fn from_win32(code: u32) -> HRESULT {
         let result = if code == 0 || code.cast_signed() < 0 { code } else { (code & 0xFFFF) | FACILITY_WIN32 };
         HRESULT(result.cast_signed())
@@ -76,8 +89,8 @@ impl fmt::Display for HRESULT {
     }
 }
 
-impl From<Result<()>> for HRESULT {
-    fn from(result: Result<()>) -> HRESULT {
-        result.map_or_else(|error| error.code(), |()| HRESULT(0))
+impl<T> From<Result<T>> for HRESULT {
+    fn from(result: Result<T>) -> HRESULT {
+        result.map_or_else(|error| error.code(), |_| HRESULT(0))
     }
 }

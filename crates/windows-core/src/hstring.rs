@@ -4,9 +4,11 @@ use crate::PCWSTR;
 use core::fmt;
 use core::ops::Deref;
 use std::borrow::Cow;
+use std::ffi::{OsStr, OsString};
+use std::path::Path;
 
 /// An owned UTF-16 string that is always NUL-terminated.
-#[derive(Clone)]
+#[derive(Clone, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub struct HSTRING(Cow<'static, [u16]>);
 
 impl HSTRING {
@@ -29,6 +31,14 @@ impl HSTRING {
         self.0.as_ptr()
     }
 
+    pub fn to_os_string(&self) -> OsString {
+        self.to_string_lossy().into()
+    }
+
+    fn has_text(&self, text: &OsStr) -> bool {
+        text.to_str().is_some_and(|text| self.iter().copied().eq(text.encode_utf16()))
+    }
+
     pub fn to_string_lossy(&self) -> String {
         String::from_utf16_lossy(self)
     }
@@ -48,31 +58,28 @@ impl Deref for HSTRING {
     }
 }
 
-impl PartialEq for HSTRING {
-    fn eq(&self, other: &HSTRING) -> bool {
-        **self == **other
-    }
+macro_rules! comparisons {
+    ($($text:ty),*) => {$(
+        comparisons!(@pair HSTRING, $text);
+        comparisons!(@pair HSTRING, &$text);
+        comparisons!(@pair &HSTRING, $text);
+    )*};
+    (@pair $wide:ty, $text:ty) => {
+        impl PartialEq<$text> for $wide {
+            fn eq(&self, other: &$text) -> bool {
+                self.has_text(OsStr::new(other))
+            }
+        }
+
+        impl PartialEq<$wide> for $text {
+            fn eq(&self, other: &$wide) -> bool {
+                other.has_text(OsStr::new(self))
+            }
+        }
+    };
 }
 
-impl Eq for HSTRING {}
-
-impl PartialEq<str> for HSTRING {
-    fn eq(&self, other: &str) -> bool {
-        self.iter().copied().eq(other.encode_utf16())
-    }
-}
-
-impl PartialEq<&str> for HSTRING {
-    fn eq(&self, other: &&str) -> bool {
-        self == *other
-    }
-}
-
-impl PartialEq<String> for HSTRING {
-    fn eq(&self, other: &String) -> bool {
-        self == other.as_str()
-    }
-}
+comparisons!(str, String, OsStr, OsString);
 
 impl fmt::Display for HSTRING {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
@@ -86,21 +93,28 @@ impl fmt::Debug for HSTRING {
     }
 }
 
-impl From<&str> for HSTRING {
-    fn from(text: &str) -> HSTRING {
-        HSTRING(text.encode_utf16().chain([0]).collect())
+/// Bytes of a path that are not UTF-8 become U+FFFD.
+macro_rules! conversions {
+    ($($text:ty),*) => {$(
+        impl From<$text> for HSTRING {
+            fn from(text: $text) -> HSTRING {
+                HSTRING(OsStr::new(&text).to_string_lossy().encode_utf16().chain([0]).collect())
+            }
+        }
+    )*};
+}
+
+conversions!(&str, String, &String, &OsStr, OsString, &OsString, &Path);
+
+impl From<&HSTRING> for OsString {
+    fn from(text: &HSTRING) -> OsString {
+        text.to_os_string()
     }
 }
 
-impl From<String> for HSTRING {
-    fn from(text: String) -> HSTRING {
-        HSTRING::from(text.as_str())
-    }
-}
-
-impl From<&String> for HSTRING {
-    fn from(text: &String) -> HSTRING {
-        HSTRING::from(text.as_str())
+impl From<HSTRING> for OsString {
+    fn from(text: HSTRING) -> OsString {
+        text.to_os_string()
     }
 }
 
@@ -115,5 +129,13 @@ impl TryFrom<&HSTRING> for String {
 
     fn try_from(text: &HSTRING) -> Result<String, Self::Error> {
         String::from_utf16(text)
+    }
+}
+
+impl TryFrom<HSTRING> for String {
+    type Error = std::string::FromUtf16Error;
+
+    fn try_from(text: HSTRING) -> Result<String, Self::Error> {
+        String::try_from(&text)
     }
 }

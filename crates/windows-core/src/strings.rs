@@ -96,6 +96,13 @@ macro_rules! wide {
 
             /// # Safety
             /// The pointer must refer to a NUL-terminated string.
+            pub unsafe fn len(&self) -> usize {
+                // SAFETY: as above.
+                unsafe { self.length() }
+            }
+
+            /// # Safety
+            /// The pointer must refer to a NUL-terminated string.
             pub unsafe fn is_empty(&self) -> bool {
                 // SAFETY: as above.
                 unsafe { self.length() == 0 }
@@ -112,6 +119,12 @@ macro_rules! wide {
 }
 
 wide!(PCWSTR PWSTR);
+
+impl AsRef<PCWSTR> for PCWSTR {
+    fn as_ref(&self) -> &PCWSTR {
+        self
+    }
+}
 
 macro_rules! narrow {
     ($($name:ident)*) => {$(
@@ -131,6 +144,13 @@ macro_rules! narrow {
             pub unsafe fn to_string(&self) -> Result<String, FromUtf8Error> {
                 // SAFETY: as above.
                 String::from_utf8(unsafe { self.units() }.to_vec())
+            }
+
+            /// # Safety
+            /// The pointer must refer to a NUL-terminated string until the returned value has been formatted.
+            pub unsafe fn display(&self) -> impl core::fmt::Display {
+                // SAFETY: as above.
+                String::from_utf8_lossy(unsafe { self.units() })
             }
         }
     )*};

@@ -158,3 +158,38 @@ fn callbacks_0_59_take_an_extra_option() {
         assert_ne!(of_0_59::AddClusterStorageNode(none, w!("n4"), None, None, None, None), 0);
     }
 }
+
+#[test]
+fn standard_types_convert() {
+    let missing = Error::from(std::fs::read("/nonexistent").unwrap_err());
+    assert_eq!(missing.code(), ERROR_FILE_NOT_FOUND.to_hresult());
+    assert_eq!(Error::from(std::io::Error::from(missing.clone())), missing);
+    assert_eq!(Error::from(u8::try_from(256).unwrap_err()).code(), ERROR_INVALID_DATA.to_hresult());
+    let path = HSTRING::from(std::path::Path::new("/srv/ü"));
+    assert!("/srv/ü" == path && path == path.to_os_string() && *h!("/srv") < path);
+    assert!(std::collections::HashSet::from([path]).contains(h!("/srv/ü")));
+    let guid = GUID::new().unwrap();
+    assert_ne!(GUID::new(), Ok(guid));
+    assert_eq!(GUID::try_from(format!("{guid:?}").to_lowercase().as_str()), Ok(guid));
+    for bad in ["", "1", "+0000000-0000-0000-0000-000000000001", "000000000-000-0000-0000-000000000001"] {
+        assert_eq!(GUID::try_from(bad).unwrap_err().code(), E_INVALIDARG);
+    }
+}
+
+#[test]
+fn system_functions_describe_this_machine() {
+    use windows::Win32::System::SystemInformation::*;
+    let (mut buffer, mut length) = ([0; 256], 0);
+    let host = std::fs::read_to_string("/proc/sys/kernel/hostname").unwrap();
+    // SAFETY: the buffer is longer than any host name.
+    unsafe {
+        let too_small = GetComputerNameExW(ComputerNamePhysicalDnsHostname, None, &mut length).unwrap_err();
+        assert_eq!(too_small.code(), ERROR_MORE_DATA.to_hresult());
+        let name = PWSTR(buffer.as_mut_ptr());
+        GetComputerNameExW(ComputerNamePhysicalDnsHostname, Some(name), &mut length).unwrap();
+        assert_eq!((name.to_string().ok().as_deref(), name.len()), (host.trim().split('.').next(), length as usize));
+        let before = GetTickCount64();
+        Sleep(2);
+        assert!(GetTickCount64() > before && GetCurrentProcessId() == std::process::id());
+    }
+}
