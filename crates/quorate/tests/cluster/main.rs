@@ -10,6 +10,7 @@ mod durability;
 mod failover;
 mod lifecycle;
 mod manual;
+mod mirror;
 mod monitoring;
 mod readme;
 mod resources;

@@ -25,6 +25,11 @@ static uint32_t size_of(const WCHAR *text)
     return *text ? 2 + size_of(text + 1) : 2;
 }
 
+static uint32_t count_volumes(void)
+{
+    return ClusterGetEnumCount(ClusterOpenEnum(OpenCluster(NULL), CLUSTER_ENUM_SHARED_VOLUME_RESOURCE));
+}
+
 static uint32_t control(HRESOURCE disk, uint32_t code, const void *input, uint32_t size)
 {
     return ClusterResourceControl(disk, 0, code, input, size, output, sizeof output, &output_size);
@@ -135,7 +140,9 @@ int main(int count, char **arguments)
     EXPECT(1, disk != 0);
     EXPECT(1, !ClusterIsPathOnSharedVolume(file_name));
 
+    const uint32_t volumes = count_volumes();
     EXPECT(0, AddResourceToClusterSharedVolumes(disk));
+    EXPECT(volumes + 1, count_volumes());
     EXPECT(1, ClusterIsPathOnSharedVolume(file_name) != 0);
     open_file = open(file, O_CREAT | O_WRONLY, 0600);
     EXPECT(1, open_file >= 0);

@@ -87,6 +87,23 @@ fn access_list_limits_handles() {
     assert!(events.contains("was set to S-1-22-1-0 full, S-1-5-7 read; before: "), "{events}");
 }
 
+#[test]
+fn operator_starts_and_pauses_but_configures_nothing() {
+    let services = start_cluster("clusapi-operator", 1);
+    services.text(1, &["group", "create", "Shop"]);
+    services.text(1, &["access", "grant", "Everyone", "operate"]);
+    let remote = HSTRING::from(services.client_address.as_str());
+    assert_eq!(open(&remote, GENERIC_ALL.0), Err(ERROR_ACCESS_DENIED));
+    // SAFETY: names are NUL-terminated.
+    unsafe {
+        let cluster = OpenCluster(&remote);
+        let (group, node) = (OpenClusterGroup(cluster, w!("Shop")), OpenClusterNode(cluster, w!("n1")));
+        assert_eq!([OnlineClusterGroup(group, None), OfflineClusterGroup(group)], [0; 2]);
+        assert_eq!([PauseClusterNode(node), ResumeClusterNode(node)], [0; 2]);
+        assert_eq!([SetClusterGroupName(group, w!("Other")), DeleteClusterGroup(group)], [ERROR_ACCESS_DENIED.0; 2]);
+    }
+}
+
 fn utf16(text: &str) -> Vec<u8> {
     text.encode_utf16().chain([0]).flat_map(u16::to_le_bytes).collect()
 }

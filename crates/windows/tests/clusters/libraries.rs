@@ -41,6 +41,11 @@ pub fn compile_library(source: &Path, compiler: &str, options: &[&str]) -> PathB
     library
 }
 
+fn c_template() -> &'static Path {
+    static LIBRARY: std::sync::OnceLock<PathBuf> = std::sync::OnceLock::new();
+    LIBRARY.get_or_init(|| compile_template("greeter.c", "gcc", "-std=gnu11"))
+}
+
 /// Returns the path of the Rust template, which cargo builds next to this test.
 fn rust_template() -> PathBuf {
     std::env::current_exe().expect("a test is a program").with_file_name("libgreeter.so")
@@ -136,7 +141,7 @@ fn one_number(name: &str, number: u32) -> Vec<u8> {
 
 #[test]
 fn a_library_in_c_handles_properties_and_failover() {
-    let (cluster, port) = start_greeter("library-in-c", &compile_template("greeter.c", "gcc", "-std=gnu11"));
+    let (cluster, port) = start_greeter("library-in-c", c_template());
     let owner = greeted_by(port).expect("it greets as soon as it is online");
     // Query through every node, although the library runs on only one.
     for node in 1..=3 {
@@ -157,6 +162,24 @@ fn a_library_in_c_handles_properties_and_failover() {
     assert_eq!(greeted_by(port), None);
     cluster.text(1, &["group", "online", "Web"]);
     assert_recovers(&cluster, other);
+}
+
+#[test]
+fn a_library_reads_its_secret_without_giving_it_away() {
+    let (cluster, port) = start_greeter("library-with-secret", c_template());
+    let file = cluster.dir.join("greeting");
+    std::fs::write(&file, "Welcome").unwrap();
+    cluster.text(1, &["secret", "set", "greeting", "--file", file.to_str().unwrap()]);
+    cluster.text(1, &["group", "offline", "Web"]);
+    cluster.text(1, &["resource", "set", RESOURCE, "Greeting=${secret:greeting}"]);
+    cluster.text(1, &["group", "online", "Web"]);
+    assert!(greeted_by(port).is_some());
+    // The library writes all its properties back.
+    assert_eq!(control(&cluster, 1, CLUSCTL_RESOURCE_SET_PRIVATE_PROPERTIES, &one_number("Port", 7)).0, 5024);
+    let (listed, reference) =
+        (control(&cluster, 1, CLUSCTL_RESOURCE_GET_PRIVATE_PROPERTIES, &[]).1, utf16("${secret:greeting}"));
+    assert!(listed.windows(reference.len()).any(|part| part == reference));
+    assert!(!cluster.text(1, &["export"]).contains("Welcome"));
 }
 
 #[test]

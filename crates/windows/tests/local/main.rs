@@ -41,6 +41,9 @@ fn functions_without_a_handle_use_the_local_cluster() {
         use_as_local(&local);
         assert_eq!((ResUtilVerifyShutdownSafe(0, 0, &mut result), result), (0, CLUSTER_QUORUM_LOST.0.cast_unsigned()));
 
+        for name in ["localhost", "LOCALHOST", ".", r"\\n1", "127.0.0.1", "::1"] {
+            assert!(!OpenCluster(&HSTRING::from(name)).is_invalid(), "{name}: {:?}", last_error());
+        }
         let cluster = OpenCluster(&local);
         check_witness_is_core_resource(cluster);
         assert_eq!(ClusterSetAccountAccess(cluster, w!("root"), 3, 0), 0);

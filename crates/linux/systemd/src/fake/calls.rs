@@ -208,6 +208,12 @@ impl Manager {
             .map(|(name, value)| (name.to_owned(), value.to_owned()))
             .collect();
         let mut process = processes::start(&command, group.as_deref(), &variables);
+        if unit.is_oneshot() {
+            let succeeded = process.wait().await.expect("it is a child").success();
+            (unit.active, unit.result) = if succeeded { ("active", "success") } else { ("failed", "exit-code") };
+            self.emit_changed(name).await;
+            return self.job_done(name, job, if succeeded { "done" } else { "failed" }).await;
+        }
         (unit.active, unit.result) = ("active", "success");
         unit.process = process.id().unwrap_or_default();
         let (sender, service) = (self.exit_sender.clone(), name.to_owned());
@@ -221,12 +227,17 @@ impl Manager {
     }
 
     async fn stop(&mut self, name: &str, job: u32) {
+        let group = self.groups.as_ref().map(|groups| groups.path(&relative_cgroup(name)));
         let unit = self.unit(name);
         if unit.values(CANNOT_STOP).next().is_some() {
             return self.job_done(name, job, "canceled").await;
         }
         match Pid::from_raw(unit.process.cast_signed()) {
             None => {
+                let command = unit.values("ExecStop").last().filter(|_| unit.active == "active").map(str::to_owned);
+                if let Some(command) = command {
+                    processes::start(&command, group.as_deref(), &[]).wait().await.expect("it is a child");
+                }
                 unit.active = "inactive";
                 self.job_done(name, job, "done").await;
             }
@@ -273,6 +284,11 @@ impl Manager {
 }
 
 impl Unit {
+    /// Such a unit behaves as with `RemainAfterExit=yes`.
+    fn is_oneshot(&self) -> bool {
+        self.values("Type").last() == Some("oneshot")
+    }
+
     fn read(&mut self, root: &Path, name: &str) {
         let files = UNIT_PATH.map(|directory| root.join(directory).join(name));
         let Some(file) = files.iter().find(|path| path.symlink_metadata().is_ok()) else {

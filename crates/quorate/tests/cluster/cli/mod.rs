@@ -4,6 +4,7 @@
 pub(crate) mod administration;
 pub(crate) mod apply;
 pub(crate) mod dev;
+mod effective_values;
 mod group_online;
 mod mistakes;
 mod one_change;

@@ -17,6 +17,8 @@ fn new_database_is_reached_with_its_password_and_is_operated() {
 
     it.sh("n1", "quorate group move DB n2 --plan | grep n2; quorate group move DB n2");
     it.eventually("n1", "quorate status | grep 'n1 *Standby *3 *0 B'");
+    it.sh("n1", "quorate resource properties DB-replica@n2 --private | grep 'ReplicaRole *Primary'");
+    it.eventually("n1", "quorate resource properties DB-replica@n1 --private | grep 'ReplicaLag *0 '");
     it.eventually("n1", "curl -s --noproxy '*' 127.0.0.1:3345/metrics | grep '^quorate_replica_lag_bytes.*n3.* 0$'");
     it.sh("n1", "quorate resource set DB-replica Settings=work_mem=9MB,max_connections=150");
     ["n1", "n2", "n3"].iter().for_each(|node| drop(sql(&format!("'show work_mem' {node} | grep 9MB"))));

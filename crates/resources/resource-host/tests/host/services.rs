@@ -171,3 +171,41 @@ async fn next_incarnation_kills_a_leftover_service() {
     assert_eq!(pids.map(is_running), [false; 2]);
     assert!(!web(&systemd).await.permit().exists());
 }
+
+#[tokio::test(flavor = "current_thread")]
+async fn oneshot_unit_is_undone_however_its_resource_ends() {
+    for end in ["stop", "terminate", "lease", "service", "host"] {
+        let node = Node::new();
+        let Some(systemd) = systemd_without_services() else { return };
+        let effect = node.file("route");
+        let unit = format!("touch {0}\nType=oneshot\nExecStop=sh -c 'sleep 0.2; rm {0}'", effect.display());
+        systemd.define("web.service", &unit);
+        let mut host = Host::start_with_systemd(&node, &systemd.address).await;
+        host.lease_ms(3_600_000);
+        host.bring_online(generic_service(1)).await;
+        assert!(effect.exists());
+        match end {
+            "stop" => {
+                host.send_stop(1, 1).await;
+                assert_eq!(status(&host.report(1).await), "offline");
+            }
+            "terminate" => {
+                host.send_terminate(1, 1).await;
+                assert_eq!(status(&host.report(1).await), "gone");
+            }
+            "lease" => {
+                host.renew_for_the_last_time().await;
+                node.released();
+            }
+            "service" => {
+                let _process = host.close();
+                node.released();
+            }
+            _ => {
+                host.kill();
+                eventually("the guard has stopped the unit", || !effect.exists());
+            }
+        }
+        assert!(!effect.exists(), "{end}");
+    }
+}

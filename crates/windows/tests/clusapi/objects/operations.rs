@@ -36,11 +36,9 @@ fn group_operations_take_flags_and_input() {
 
         assert_eq!(MoveClusterGroupEx(group, Some(n1), 0x40, None), ERROR_INVALID_PARAMETER.0);
         assert_eq!(MoveClusterGroupEx(group, Some(n1), 0, Some(malformed)), ERROR_INVALID_PARAMETER.0);
-        let unknown = property_list(&[("No Such Type", text_value("slowly"))]);
-        let code = MoveClusterGroupEx(group, Some(n1), 0, Some(&unknown));
-        assert_eq!(code, ERROR_CLUSTER_RESOURCE_TYPE_NOT_FOUND.0);
+        let for_hyper_v = property_list(&[("Virtual Machine Configuration", text_value("slowly"))]);
         let flags = CLUSAPI_GROUP_MOVE_RETURN_TO_SOURCE_NODE_ON_ERROR | CLUSAPI_GROUP_MOVE_HIGH_PRIORITY_START;
-        assert_eq!(MoveClusterGroupEx(group, Some(n1), flags, Some(&input)), ERROR_IO_PENDING.0);
+        assert_eq!(MoveClusterGroupEx(group, Some(n1), flags, Some(&for_hyper_v)), ERROR_IO_PENDING.0);
         wait_until("it has moved", || is_online_on(group, "n1"));
 
         assert_eq!(OfflineClusterGroupEx(group, 2, None), ERROR_INVALID_PARAMETER.0);

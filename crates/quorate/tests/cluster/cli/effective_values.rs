@@ -1,0 +1,76 @@
+//! What scripts and programs read is what is in effect, and what they copy means the same.
+
+use crate::support::{Shell, bootstrap};
+use client::{Client, Endpoint, ItemsQuery, ObjectKind};
+
+#[test]
+fn derived_values_are_read_but_not_exported() {
+    let dir = tempfile::tempdir().unwrap();
+    let services = bootstrap(dir.path(), 1);
+    let sh = Shell(&services);
+    sh.ok("quorate group create Shop
+        quorate resource create listener --group Shop --type 'Network Name' DnsName=shop
+        quorate resource create address --group Shop --type 'IP Address' Address=127.0.0.80");
+    sh.ok("quorate resource properties listener --private | grep -i '^ *Name  *shop'");
+    sh.eventually("quorate resource properties address --private | grep 'SubnetMask  *255.0.0.0'");
+    sh.prints_no("quorate export", "255.0.0.0");
+}
+
+#[test]
+fn mask_is_shown_only_for_secrets_and_is_never_stored() {
+    let dir = tempfile::tempdir().unwrap();
+    let services = bootstrap(dir.path(), 1);
+    let sh = Shell(&services);
+    sh.ok("app Shop 'sleep 1000'; quorate resource set Shop-app --private TokenFile=/etc/token Password=swordfish");
+    sh.prints("quorate resource properties Shop-app --private -o json", "/etc/token");
+    sh.prints_no("quorate resource properties Shop-app --private -o json", "swordfish");
+    sh.fails("quorate resource set Shop-app --private 'Password=(secret)'", "(secret)");
+}
+
+#[test]
+fn export_is_applied_without_its_states() {
+    let dir = tempfile::tempdir().unwrap();
+    let services = bootstrap(dir.path(), 1);
+    let sh = Shell(&services);
+    sh.ok(
+        "app Shop 'sleep 1000'; quorate group online Shop; quorate export --file all.yaml; quorate group offline Shop",
+    );
+    sh.ok("quorate apply all.yaml --keep-states");
+    assert_eq!(sh.json("quorate group show Shop")["state"], "Offline");
+    sh.ok("quorate apply all.yaml");
+    assert_ne!(sh.json("quorate group show Shop")["state"], "Offline");
+}
+
+#[test]
+fn validate_names_a_resource_that_cannot_start_again() {
+    let dir = tempfile::tempdir().unwrap();
+    let services = bootstrap(dir.path(), 1);
+    let sh = Shell(&services);
+    sh.ok("app Shop 'sleep 1000'");
+    sh.prints_no("quorate validate || true", "Shop-app");
+    sh.ok("quorate resource set Shop-app --private 'Greeting=${secret:none}'");
+    sh.prints("quorate validate || true", "resource Shop-app cannot start");
+}
+
+#[test]
+fn log_follows_cluster_log_level() {
+    let dir = tempfile::tempdir().unwrap();
+    let services = bootstrap(dir.path(), 1);
+    Shell(&services).prints_no("quorate cluster set ClusterLogLevel=5 2>&1", "no effect");
+    crate::support::wait_until("details are logged", || services.log(1).contains("details are logged").then_some(()));
+}
+
+#[tokio::test]
+async fn drained_node_lists_no_stopped_copy() {
+    let dir = tempfile::tempdir().unwrap();
+    let services = bootstrap(dir.path(), 2);
+    let sh = Shell(&services);
+    sh.ok("app Cache 'sleep 1000'; quorate group set Cache Copies=all; quorate group online Cache");
+    let client = Client::connect(&Endpoint::unix(services.socket(1))).await.unwrap();
+    let query = ItemsQuery { kinds: vec![ObjectKind::Group], node: Some("n1".into()), ..ItemsQuery::default() };
+    let listed = async || Vec::from_iter(client.items(&query).await.unwrap().items.into_iter().map(|item| item.name));
+    sh.ok("quorate node drain n1");
+    assert_eq!(listed().await, [""; 0]);
+    sh.ok("quorate node resume n1");
+    assert!(listed().await.contains(&"Cache@n1".into()));
+}
