@@ -21,7 +21,7 @@ pub struct Apply<'a> {
     pub(crate) reason: Option<Reason>,
     pub(crate) requester: Option<Requester>,
     pub(crate) request: Option<RequestId>,
-    notifications: Vec<Notification>,
+    pub(crate) notifications: Vec<Notification>,
     touched: BTreeSet<ResourceId>,
     /// Groups to reconcile before the entry completes.
     pub(crate) dirty: BTreeSet<GroupId>,

@@ -144,7 +144,7 @@ impl Machine {
     }
 
     /// Returns the id of a device such as `sdb`, if it is a whole disk.
-    pub fn id_of(&self, device: &str) -> Option<String> {
+    pub fn id_of_whole_disk(&self, device: &str) -> Option<String> {
         let id = self.disks().into_iter().find(|disk| disk.name == device && !disk.id.is_empty())?.id;
         self.paths_to(&id).iter().any(|disk| disk.name == device).then_some(id)
     }

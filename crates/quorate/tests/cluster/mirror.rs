@@ -1,7 +1,8 @@
 //! A program that reads an object again only when a notification names it stays up to date, also while services restart.
 //! The tests of `cluster-state` check the flags and the contents of the notifications, for every command.
 
-use crate::support::{DEADLINE, Shell, bootstrap};
+use crate::support::shell::Shell;
+use crate::support::{DEADLINE, bootstrap};
 use client::{Client, Endpoint, ItemsQuery, Object, ObjectKind, PropertyScope, Refusal, Watch, object_type};
 use std::collections::{BTreeMap, BTreeSet};
 use std::time::{Duration, Instant};

@@ -39,7 +39,7 @@ impl State {
     pub(super) fn replica_properties(&self, copy: ResourceId) -> Option<[PropertyView; 2]> {
         let config = self.config.resources.get(&copy)?;
         let replicas = self.replica_states(config.copy_of?);
-        let replica = replicas.into_iter().find(|replica| replica.node == self.group(config.group).owner)?;
+        let replica = replicas.into_iter().find(|replica| replica.node == self.runtime.groups[&config.group].owner)?;
         let lag = if replica.role == ReplicaRole::Primary { 0 } else { replica.lag_bytes.unwrap_or(u64::MAX) };
         let view = |row: &'static Property, value| PropertyView {
             name: row.name.into(),

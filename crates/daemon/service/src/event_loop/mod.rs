@@ -36,6 +36,7 @@ use node::timing::HEARTBEAT_TICKS;
 use node::{ClientResponse, EndCause, Input, Node, Now, Ticket};
 use std::collections::BTreeMap;
 use std::net::SocketAddr;
+use std::sync::Arc;
 use std::sync::mpsc::{Receiver, RecvTimeoutError};
 use std::time::Duration;
 use tokio::sync::{broadcast, oneshot};

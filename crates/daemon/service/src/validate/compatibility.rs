@@ -192,7 +192,7 @@ fn device_problem(start: &Start) -> Option<Problem> {
     if start.list(GROUP_DISKS).iter().any(|id| Stack::on_disks(&machine, &machine.paths_to(id)).contains(device)) {
         return None;
     }
-    let text = match machine.id_of(device) {
+    let text = match machine.id_of_whole_disk(device) {
         None => {
             format!("cannot start from level 3 on without {USE_RESERVATIONS}=0, because {image} is not a whole disk")
         }

@@ -1,6 +1,7 @@
 //! What scripts and programs read is what is in effect, and what they copy means the same.
 
-use crate::support::{Shell, bootstrap};
+use crate::support::shell::Shell;
+use crate::support::{DEADLINE, bootstrap, wait_until};
 use client::{Client, Endpoint, ItemsQuery, ObjectKind};
 
 #[test]
@@ -57,7 +58,7 @@ fn log_follows_cluster_log_level() {
     let dir = tempfile::tempdir().unwrap();
     let services = bootstrap(dir.path(), 1);
     Shell(&services).prints_no("quorate cluster set ClusterLogLevel=5 2>&1", "no effect");
-    crate::support::wait_until("details are logged", || services.log(1).contains("details are logged").then_some(()));
+    wait_until("details are logged", DEADLINE, || services.log(1).contains("details are logged").then_some(()));
 }
 
 #[tokio::test]

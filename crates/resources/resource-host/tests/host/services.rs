@@ -198,8 +198,11 @@ async fn oneshot_unit_is_undone_however_its_resource_ends() {
                 node.released();
             }
             "service" => {
-                let _process = host.close();
-                node.released();
+                let mut process = host.close();
+                let (signed, from) = node.released();
+                assert!(!effect.exists());
+                node.peer.send_to(&signed.acknowledgement(), from).unwrap();
+                process.wait().unwrap();
             }
             _ => {
                 host.kill();

@@ -78,7 +78,7 @@ impl AttemptDisks {
 
 impl Disks for AttemptDisks {
     fn id_of(&self, device: &str) -> Option<String> {
-        self.machine.id_of(device)
+        self.machine.id_of_whole_disk(device)
     }
 
     fn has_device(&self, id: &str, device: &str) -> bool {
