@@ -6,7 +6,7 @@ use crate::properties::encoding::{self, Selection};
 use client::PropertyScope::{self, Common, Private};
 use client::{Object, PropertyChange, PropertyView, Reply};
 use model::fold;
-use proto::command::value_from_wire;
+use proto::command::{value_from_wire, value_to_wire};
 
 macro_rules! answers {
     ($($(#[$doc:meta])* $name:ident: $what:ident($scope:ident $(, $asked:ident)?);)*) => {$(
@@ -34,13 +34,17 @@ answers! {
 }
 
 fn list(call: &Call<'_>, scope: PropertyScope, selection: Selection) -> Win32Result<Output> {
-    let views = call.query(async |client| client.properties(call.object, scope).await)?;
+    let mut views = call.query(async |client| client.properties(call.object, scope).await)?;
+    // Programs for WSFC build paths from this. The JSON of earlier releases has it empty, and stays as it is.
+    if let Some(root) = views.iter_mut().find(|view| scope == Common && view.name == "SharedVolumesRoot") {
+        root.value = Some(value_to_wire(&model::SHARED_VOLUMES_ROOT.into()));
+    }
     encoding::encode_selected(call.object.kind(), scope, views, selection).map(Output::Bytes)
 }
 
 fn set(call: &Call<'_>, scope: PropertyScope) -> Win32Result<Output> {
     let mut changes = encoding::parse_changes(call.input)?;
-    if changes.len() > 1 && matches!(call.object, Object::Group(_) | Object::Resource(_)) {
+    if changes.len() > 1 && matches!(call.object, Object::Group(_) | Object::Resource(_) | Object::Network(_)) {
         let views = call.query(async |client| client.properties(call.object, scope).await)?;
         drop_written_back_defaults(&mut changes, &views);
     }
@@ -48,14 +52,17 @@ fn set(call: &Call<'_>, scope: PropertyScope) -> Win32Result<Output> {
 }
 
 /// Many programs read all properties, change one, and write the whole list back. That must not pin the values that
-/// follow from others, such as the mask of an address, nor set the limits that turn the retries off.
+/// follow from others, such as the mask of an address or the metric of a network, nor set the limits that turn the
+/// retries off.
 fn drop_written_back_defaults(changes: &mut Vec<PropertyChange>, views: &[PropertyView]) {
     let is_listed = |view: &PropertyView| changes.iter().any(|change| fold::equals(&change.name, &view.name));
     if !views.iter().all(|view| view.read_only || is_listed(view)) {
         return;
     }
     let keeps_default = |change: &PropertyChange| {
-        let view = views.iter().find(|view| view.is_default && fold::equals(&change.name, &view.name));
+        let view = views
+            .iter()
+            .find(|view| (view.is_default || view.name == "Metric") && fold::equals(&change.name, &view.name));
         view.and_then(|view| value_from_wire(view.value.clone()?).ok()).is_some_and(|it| change.value == Some(it))
     };
     changes.retain(|change| !keeps_default(change));

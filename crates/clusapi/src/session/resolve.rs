@@ -62,6 +62,7 @@ async fn served_hosts(client: &Client) -> Result<Vec<String>, Refusal> {
     let client = client.clone().with_consistency(Consistency::Local);
     let addresses = client.network_interfaces().await?.into_iter().flat_map(|interface| interface.addresses);
     let mut hosts = Vec::from_iter(addresses.filter_map(|address| address.split('/').next().map(String::from)));
+    hosts.extend(client.https_settings().await.into_iter().flat_map(|settings| settings.names));
     for resource in client.resources().await? {
         let names: &[&str] = match resource_schema::find(&resource.type_name) {
             Some(known) if known.name == NETWORK_NAME => &["Name", "DnsName", "Aliases"],

@@ -180,7 +180,8 @@ pub(crate) fn listed_property(
     let value = match (value, row) {
         (Some(value), row) => PropertyValue::from_value(value, row.map_or(syntax_of(value), |row| row.syntax)),
         (None, Some(row)) => PropertyValue::from_value(&property::default_value(row), row.syntax),
-        (None, None) => PropertyValue::Empty(0),
+        // A value without data stands for a removed one. It needs a valid format, here that of a DWORD.
+        (None, None) => PropertyValue::Empty(2),
     };
     ListedProperty { name: name.into(), values: vec![value] }
 }

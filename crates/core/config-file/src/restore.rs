@@ -30,12 +30,18 @@ pub fn restored_config(current: &Hive, backup: &Hive) -> Result<Hive, Refusal> {
 fn restore_object(target: &mut Hive, class: &str, path: &str, saved: &Key) -> Result<(), Refusal> {
     let types = target.clone();
     let schema = PropertySchema::of_object(&types, class, text(saved, keys::TYPE));
+    let is_core = matches!(saved.value(keys::FLAGS), Some(model::Value::Dword(flags)) if flags & keys::FLAG_CORE != 0);
     let scopes = [
         (PropertyScope::Common, path.to_owned(), Some(saved)),
         (PropertyScope::Private, join(path, PARAMETERS), saved.subkey(PARAMETERS)),
     ];
     for (scope, path, saved) in scopes {
-        replace_values(target, &path, saved, |name| schema.data_class(scope, name) == DataClass::Configuration)?;
+        // The core resource has the name of the cluster, which stays.
+        let is_cluster_name =
+            |name: &str| is_core && scope == PropertyScope::Private && name.eq_ignore_ascii_case(keys::NAME);
+        replace_values(target, &path, saved, |name| {
+            schema.data_class(scope, name) == DataClass::Configuration && !is_cluster_name(name)
+        })?;
     }
     for checkpoints in [keys::FILE_CHECKPOINTS, keys::REGISTRY_CHECKPOINTS].iter().filter(|_| class == keys::RESOURCES)
     {

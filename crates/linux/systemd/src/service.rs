@@ -135,6 +135,23 @@ impl Service {
         Ok(kind == "oneshot")
     }
 
+    /// Returns false for a unit that has failed without a successful cleanup. systemd counts it as stopped even if
+    /// `ExecStop=` has failed, and skips that command after a start that has not finished.
+    pub async fn has_cleaned_up(&self) -> Result<bool, UnitError> {
+        const EXITED: i32 = 1;
+        if self.active_state().await? != ActiveState::Failed {
+            return Ok(true);
+        }
+        let mut results = Vec::new();
+        for setting in ["ExecStop", "ExecStopPost"] {
+            let commands: Vec<ExecCommand> = self.systemd.property(self.path.as_str(), SERVICE, setting).await?;
+            for (_, _, may_fail, started_at, .., code, status) in commands {
+                results.extend((started_at != 0).then_some(code == EXITED && (may_fail || status == 0)));
+            }
+        }
+        Ok(!results.is_empty() && !results.contains(&false))
+    }
+
     /// Returns the services for which a oneshot unit only stands, as Debian's `postgresql` does for `postgresql@15-main`.
     /// Their end neither stops it nor is awaited by its stop.
     pub async fn wrapped_services(&self) -> Result<Vec<String>, UnitError> {
@@ -185,6 +202,7 @@ impl Service {
     async fn failure_reason(&self, job_result: String) -> String {
         let service_result: Result<String, _> = self.systemd.property(self.path.as_str(), SERVICE, "Result").await;
         match (job_result.as_str(), service_result.as_deref()) {
+            ("done", Ok("success")) if self.is_oneshot().await == Ok(true) => "it needs RemainAfterExit=yes".into(),
             ("done", Ok("success")) => "it exited immediately".into(),
             ("done" | "failed", Ok(result)) => result.into(),
             // AssertPathExists= and the like.

@@ -24,6 +24,7 @@ const COMMANDS: &[&str] = &[
     "quorate node drain $N --no-wait",
     "quorate node resume $N",
     "quorate revert last",
+    "quorate cluster rename lab-$N",
 ];
 
 async fn read(client: &Client) -> Result<Snapshot, Refusal> {

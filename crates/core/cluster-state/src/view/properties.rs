@@ -200,7 +200,6 @@ impl State {
             }
             (Object::Cluster, "ClusterFunctionalLevel") => Some(Value::Dword(self.version().level.into())),
             (Object::Cluster, "ClusterUpgradeVersion") => Some(Value::Dword(self.version().revision.into())),
-            (Object::Cluster, "SharedVolumesRoot") => text(model::SHARED_VOLUMES_ROOT),
             (Object::Cluster, "MixedMode") => Some(Value::Dword(self.is_mixed().into())),
             (Object::ResourceType(name), "Name") => {
                 text(&self.config.types.get(&model::fold::fold(name))?.display_name)

@@ -90,7 +90,9 @@ impl PublishedState {
         if let Some((name, value)) = self.vote_property(object)
             && let Some(view) = common.iter_mut().find(|view| view.name == name)
         {
-            (view.value, view.is_default) = (value, false);
+            view.value = value;
+            // As in earlier releases, only the vote of the witness counts as a default.
+            view.is_default &= *object == Object::Cluster;
         }
     }
 

@@ -55,6 +55,10 @@ pub fn of_cluster(state: &State) -> Vec<Finding> {
     let originals = state.resources_by_name().filter(|id| state.config().resources[id].copy_of.is_none());
     for start in originals.filter_map(|id| state.next_start_spec(id)) {
         found.extend(secret_problem(state, &start).map(|problem| warning("", &start, problem)));
+        for (name, _) in start.properties.iter().filter(|(_, value)| value.texts() == [secret::MASK]) {
+            let text = format!("has the mask {} as its {name}, which a script has probably copied", secret::MASK);
+            found.push(warning("", &start, (text, set_command(&start, &shell_word(&format!("{name}=VALUE"))))));
+        }
         if state.version().level == Version::SECOND.level {
             found.extend(change_at_level_3(state, &start).map(|problem| warning("", &start, problem)));
             let programs = [generic_application::TYPE.name, GENERIC_SERVICE, container::TYPE.name, VIRTUAL_MACHINE];

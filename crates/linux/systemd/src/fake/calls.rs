@@ -180,7 +180,7 @@ impl Manager {
             (UNIT, "LoadState") => unit.loaded.into(),
             (UNIT, "ActiveState") => unit.active.into(),
             (UNIT, "Requires" | "BindsTo" | "BoundBy") => Vec::<String>::new().into(),
-            (SERVICE, "ExecStart") => Vec::<crate::service::ExecCommand>::new().into(),
+            (SERVICE, "ExecStart" | "ExecStop" | "ExecStopPost") => Vec::<crate::service::ExecCommand>::new().into(),
             (UNIT, "ConsistsOf" | "Wants") => unit.values("Wants").map(str::to_owned).collect::<Vec<_>>().into(),
             (SERVICE, "Type") => unit.values("Type").last().unwrap_or("simple").to_owned().into(),
             (SERVICE, "Result") => unit.result.into(),
@@ -236,9 +236,10 @@ impl Manager {
             None => {
                 let command = unit.values("ExecStop").last().filter(|_| unit.active == "active").map(str::to_owned);
                 if let Some(command) = command {
-                    processes::start(&command, group.as_deref(), &[]).wait().await.expect("it is a child");
+                    let status = processes::start(&command, group.as_deref(), &[]).wait().await.expect("it is a child");
+                    unit.result = if status.success() { "success" } else { "exit-code" };
                 }
-                unit.active = "inactive";
+                unit.active = if unit.is_oneshot() && unit.result != "success" { "failed" } else { "inactive" };
                 self.job_done(name, job, "done").await;
             }
             Some(process) => {

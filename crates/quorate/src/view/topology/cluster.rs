@@ -87,8 +87,10 @@ impl RestoredView {
             objects => format!("; {what}: {}", objects.join(", ")),
         };
         let (again, left) = (part("recreated offline", &self.made_again), part("left unchanged", &self.made_since));
-        let (values, keys, changes) = (self.values, self.keys, self.changes);
-        format!("Restored {values} values, {keys} keys and {changes} other changes from the backup{again}{left}")
+        let counts = [(self.values, "value"), (self.keys, "key"), (self.changes, "other change")];
+        let [values, keys, changes] =
+            counts.map(|(count, noun)| format!("{count} {noun}{}", if count == 1 { "" } else { "s" }));
+        format!("Restored {values}, {keys} and {changes} from the backup{again}{left}")
     }
 }
 

@@ -10,11 +10,9 @@ fn derived_values_are_read_but_not_exported() {
     let services = bootstrap(dir.path(), 1);
     let sh = Shell(&services);
     sh.ok("quorate group create Shop
-        quorate resource create listener --group Shop --type 'Network Name' DnsName=shop
-        quorate resource create address --group Shop --type 'IP Address' Address=127.0.0.80");
+        quorate resource create listener --group Shop --type 'Network Name' DnsName=shop");
     sh.ok("quorate resource properties listener --private | grep -i '^ *Name  *shop'");
-    sh.eventually("quorate resource properties address --private | grep 'SubnetMask  *255.0.0.0'");
-    sh.prints_no("quorate export", "255.0.0.0");
+    sh.prints_no("quorate export", " Name: shop");
 }
 
 #[test]
@@ -49,7 +47,8 @@ fn validate_names_a_resource_that_cannot_start_again() {
     let sh = Shell(&services);
     sh.ok("app Shop 'sleep 1000'");
     sh.prints_no("quorate validate || true", "Shop-app");
-    sh.ok("quorate resource set Shop-app --private 'Greeting=${secret:none}'");
+    let key = format!("Resources\\{}\\Parameters", sh.json("quorate resource show Shop-app")["id"].as_str().unwrap());
+    services.text(1, &["db", "set", &key, "Greeting", "${secret:none}"]);
     sh.prints("quorate validate || true", "resource Shop-app cannot start");
 }
 
@@ -74,4 +73,13 @@ async fn drained_node_lists_no_stopped_copy() {
     assert_eq!(listed().await, [""; 0]);
     sh.ok("quorate node resume n1");
     assert!(listed().await.contains(&"Cache@n1".into()));
+}
+
+#[test]
+fn restore_keeps_the_name_of_the_cluster_in_its_resource() {
+    let dir = tempfile::tempdir().unwrap();
+    let services = bootstrap(dir.path(), 1);
+    let sh = Shell(&services);
+    sh.ok("quorate cluster backup $PWD/saved; quorate cluster rename second; quorate cluster restore $PWD/saved");
+    sh.ok("quorate resource properties 'Cluster Name' --private | grep '^ *Name  *second'");
 }

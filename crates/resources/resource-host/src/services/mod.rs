@@ -317,6 +317,26 @@ impl SystemServices for AttemptServices {
         })
     }
 
+    fn confirm_cleanup<'a>(&'a self, name: &'a str) -> Call<'a, Result<(), Failure>> {
+        Box::pin(async move {
+            let is_clean = async {
+                let service = self.host.service(name).await?;
+                if self.service_name.borrow().is_some() {
+                    service.stop().await?;
+                }
+                Ok(!service.is_oneshot().await? || service.has_cleaned_up().await?)
+            };
+            let message = format!(
+                "{name} has failed without cleaning up; undo what it has left, and run `systemctl reset-failed {name}`"
+            );
+            match is_clean.await {
+                Ok(true) | Err(UnitError::Unknown(_)) => Ok(()),
+                Ok(false) => Err(Failure::new(Win32Code::ERROR_RESOURCE_FAILED, message)),
+                Err(error) => Err(failure(&error)),
+            }
+        })
+    }
+
     fn start(&self, request: ServiceSpec) -> Call<'_, Result<Box<dyn RunningService>, Failure>> {
         Box::pin(self.start(request))
     }

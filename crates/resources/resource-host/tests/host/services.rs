@@ -206,9 +206,24 @@ async fn oneshot_unit_is_undone_however_its_resource_ends() {
             }
             _ => {
                 host.kill();
-                eventually("the guard has stopped the unit", || !effect.exists());
+                leftovers::clean_up(node.dir.path()).unwrap();
+                Host::start_with_systemd(&node, &systemd.address).await;
             }
         }
         assert!(!effect.exists(), "{end}");
     }
+}
+
+#[tokio::test(flavor = "current_thread")]
+async fn exclusive_oneshot_unit_is_not_offline_after_a_failed_stop() {
+    let node = Node::new();
+    let Some(systemd) = systemd_without_services() else { return };
+    systemd.define("web.service", "true\nType=oneshot\nExecStop=false");
+    let mut host = Host::start_with_systemd(&node, &systemd.address).await;
+    host.lease_ms(3_600_000);
+    let properties = [("ServiceName", text("web")), ("Leftover", text("exclusive"))];
+    host.bring_online(Start { functional_level: 4, ..start(1, 1, "Generic Service", &properties) }).await;
+    host.send_stop(1, 1).await;
+    let report = host.report(1).await;
+    assert!(status(&report) == "failed" && report.message.contains("systemctl reset-failed web"), "{report:?}");
 }

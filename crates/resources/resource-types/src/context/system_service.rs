@@ -22,6 +22,9 @@ pub trait SystemServices {
     /// Stops a service that an earlier attempt has left active. Needs no lease.
     fn stop_leftover<'a>(&'a self, name: &'a str) -> Call<'a, Result<(), Failure>>;
 
+    /// Fails if a oneshot unit may have left what it has set up. Ends a start of this attempt first.
+    fn confirm_cleanup<'a>(&'a self, name: &'a str) -> Call<'a, Result<(), Failure>>;
+
     /// Starts a service and waits until it is running.
     fn start(&self, spec: ServiceSpec) -> Call<'_, Result<Box<dyn RunningService>, Failure>>;
 

@@ -5,6 +5,7 @@ use crate::config_error::ConfigError;
 use crate::context::system_service::{RunningService, ServiceSpec};
 use crate::{Call, Context, Failure, ResourceType};
 use model::Win32Code;
+use resource_schema::Leftover;
 use resource_schema::types::generic_service::{SERVICE_NAME, check_service_name};
 
 pub(super) fn create() -> Box<dyn ResourceType> {
@@ -31,6 +32,24 @@ impl GenericService {
         Ok(())
     }
 
+    async fn stop(&self, context: &Context) -> Result<(), Failure> {
+        let name = context.start.text(SERVICE_NAME);
+        match &self.running {
+            Some(running) => running.stop().await?,
+            None if self.needs_stop.is_none() => context.services().stop_leftover(name).await?,
+            None => {}
+        }
+        let is_exclusive = context.start.leftover() == Leftover::Exclusive;
+        if self.needs_stop == Some(false) || self.running.is_none() && !is_exclusive {
+            return Ok(());
+        }
+        match context.services().confirm_cleanup(name).await {
+            Err(failure) if !is_exclusive => context.report_forced_stop(&failure.message),
+            result => result?,
+        }
+        Ok(())
+    }
+
     async fn check(&self) -> Result<(), Failure> {
         match &self.running {
             Some(running) => running.check().await,
@@ -43,6 +62,7 @@ impl ResourceType for GenericService {
     fn open<'a>(&'a mut self, context: &'a Context) -> Call<'a, Result<(), Failure>> {
         Box::pin(async {
             let name = context.start.text(SERVICE_NAME);
+            self.needs_stop = Some(false);
             check_service_name(name).map_err(ConfigError::Name)?;
             self.needs_stop = Some(context.services().inspect(name).await? || context.start.may_outlive_host());
             Ok(())
@@ -53,22 +73,15 @@ impl ResourceType for GenericService {
         Box::pin(self.run(context))
     }
 
-    fn offline<'a>(&'a mut self, _context: &'a Context) -> Call<'a, Result<(), Failure>> {
-        Box::pin(async {
-            match &self.running {
-                Some(running) => running.stop().await,
-                None => Ok(()),
-            }
-        })
+    fn offline<'a>(&'a mut self, context: &'a Context) -> Call<'a, Result<(), Failure>> {
+        Box::pin(self.stop(context))
     }
 
     /// The host kills whatever is left.
     fn terminate<'a>(&'a mut self, context: &'a Context) -> Call<'a, Result<(), Failure>> {
         Box::pin(async {
-            match self.needs_stop {
-                None => context.services().stop_leftover(context.start.text(SERVICE_NAME)).await?,
-                Some(true) => self.offline(context).await?,
-                Some(false) => {}
+            if self.needs_stop != Some(false) {
+                self.stop(context).await?;
             }
             self.running = None;
             Ok(())

@@ -8,8 +8,8 @@ mod candidates;
 
 use crate::command::PropertyScope;
 use crate::notifications::{
-    cluster_flag, dword_buffer, group_flag, list_buffer, listed_property, node_flag, object_type, property_flag,
-    quorum_flag, resource_flag, text_buffer,
+    cluster_flag, dword_buffer, group_flag, group_set_flag, list_buffer, listed_property, node_flag, object_type,
+    property_flag, quorum_flag, resource_flag, text_buffer,
 };
 use crate::outcome::Notification;
 use crate::state::State;
@@ -69,6 +69,7 @@ impl State {
                 _ => missing.extend(comparison.relation(object, *aspect)),
             }
         }
+        missing.extend(comparison.deleted_members(announced));
         missing.extend(Some(self.quorum_notification()).filter(|now| *now != before.quorum_notification()));
         missing
     }
@@ -139,6 +140,21 @@ impl Comparison<'_> {
         let types = self.after.config.types.iter().filter(|(name, _)| !self.before.config.types.contains_key(*name));
         let notifications = types.map(|(_, new)| Notification { name: new.name.clone(), ..added.clone() });
         notifications.filter(|notification| self.announced_like(notification).is_empty()).collect()
+    }
+
+    /// Returns the notifications of the sets whose groups were deleted.
+    fn deleted_members(&self, announced: &[Notification]) -> Vec<Notification> {
+        let deleted =
+            announced.iter().filter(|it| (it.object_type, it.flag) == (object_type::GROUP, group_flag::DELETED));
+        let removal = |group: &Notification| {
+            let set = Object::GroupSet(
+                *self.before.config.group_dependencies.set_of.get(&group.object_id.parse::<GroupId>().ok()?)?,
+            );
+            self.after
+                .has_object(&set)
+                .then(|| self.after.notification(&set, group_set_flag::GROUP_REMOVED, text_buffer(&group.object_id)))
+        };
+        deleted.filter_map(removal).filter(|it| !self.announced_like(it).contains(&&it.buffer[..])).collect()
     }
 
     /// A watcher reads a new object as a whole, so only what was announced about it can be wrong.

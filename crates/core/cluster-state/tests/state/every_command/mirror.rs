@@ -26,10 +26,16 @@ fn fact_name(scope: PropertyScope, property: &str) -> String {
     format!("{scope:?} {}", property.to_uppercase())
 }
 
-/// A property list cannot tell an empty item from the end of its list.
+/// A property list cannot tell an empty item from the end of its list, or a NUL from the end of its text.
 fn as_listed(mut value: Value) -> Value {
-    if let Value::MultiSz(items) = &mut value {
-        items.truncate(items.iter().position(String::is_empty).unwrap_or(items.len()));
+    let cut = |text: &mut String| text.truncate(text.find('\0').unwrap_or(text.len()));
+    match &mut value {
+        Value::MultiSz(items) => {
+            items.iter_mut().for_each(cut);
+            items.truncate(items.iter().position(String::is_empty).unwrap_or(items.len()));
+        }
+        Value::Sz(text) | Value::ExpandSz(text) => cut(text),
+        _ => {}
     }
     value
 }
