@@ -4,7 +4,8 @@
 #![no_main]
 
 use libfuzzer_sys::fuzz_target;
-use libvirt::{Definition, Partition, Purpose, StorageUse, rpc, storage};
+use libvirt::status::Status;
+use libvirt::{Definition, ImageRecord, Partition, Purpose, StorageUse, rpc, storage};
 use model::{Attempt, Guid, Incarnation, ResourceId};
 
 const START: &str = "<domain type='kvm'><name>a</name><uuid>64deab22-0399-4184-92ee-fdf59163e462</uuid>";
@@ -21,6 +22,9 @@ fuzz_target!(|bytes: &[u8]| {
         let Ok(definition) = Definition::parse(xml) else { continue };
         drop((definition.pinned(CAPABILITIES), definition.storage(), definition.read_only_files()));
         drop(definition.with_volume_paths(&[VOLUME.to_owned(), text.to_owned()]));
+        let mut record = ImageRecord::parse(&[text.to_owned()]);
+        record.follow(&definition, &definition, |path| Some(format!("{path}'")));
+        drop((definition.with_images(&record), definition.node_needs(), Status::parse(&format!("<s>{xml}</s>"))));
         let launched = definition.for_launch(&partition).expect("it stays well-formed");
         assert_eq!(launched.partition().as_ref(), Some(&partition));
         assert_eq!(launched.written_disks(), definition.written_disks());

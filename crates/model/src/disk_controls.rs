@@ -8,6 +8,10 @@ pub const GET_USERS: u32 = 0x0120_0009;
 pub const IS_RELEASED: u32 = 0x0220_000D;
 /// For the type: succeeds if the disk whose id is the input answers on the node.
 pub const IS_REACHABLE: u32 = 0x0220_0011;
+/// For the type Virtual Machine: has the node report what it lacks for the machines of the cluster.
+pub const CHECK_MACHINE_NEEDS: u32 = 0x0220_0015;
+/// For a Libvirt Domain that is not online: forgets which images it has last used.
+pub const RESET_IMAGES: u32 = 0x0160_001A;
 
 #[derive(Clone, PartialEq, Eq, Default, Debug)]
 #[non_exhaustive]

@@ -63,6 +63,12 @@ pub enum Feature {
     ReplicaDetails,
     /// The history has added and evicted nodes, and the settings of HTTPS (policies 29.7).
     IdentityHistory,
+    /// A machine keeps running if it cannot migrate, or if the target lacks what it needs (policies 31.8, 31.9).
+    MigrationChecks,
+    /// Resources start and stop in the order of the mount points that they use (policies 2.20, 2.21).
+    MountOrder,
+    /// Nodes record which disks, volumes and images a resource uses (policies 28.4).
+    StorageInUse,
 }
 
 impl Feature {
@@ -83,7 +89,10 @@ impl Feature {
             | Feature::SecretsInTransactions
             | Feature::TokenExpiry
             | Feature::ReplicaDetails
-            | Feature::IdentityHistory => Version::FOURTH,
+            | Feature::IdentityHistory
+            | Feature::MigrationChecks
+            | Feature::MountOrder
+            | Feature::StorageInUse => Version::FOURTH,
         }
     }
 }

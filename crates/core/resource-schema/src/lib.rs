@@ -15,6 +15,7 @@ mod network_names;
 pub mod ocf;
 mod secrets;
 mod start;
+pub mod storage_in_use;
 pub mod types;
 
 pub use built_in::{BuiltInType, CAN_BE_QUORUM, ResourceClass, find, implementation, private_properties};

@@ -15,8 +15,8 @@
 //! 2. Connections to other nodes and to the resource host: [`heartbeat`], [`peers`], [`host`].
 //! 3. Parts of the handle that requests and tasks share, and that handle: [`router`], [`vault`], [`access`],
 //!    [`witness`], [`planner`], [`web_login`], [`api_handle`].
-//! 4. Features: [`name_resolution`], [`power_fencing`], [`alerts`], [`validate`], [`volumes`], [`live_migration`],
-//!    [`metrics`], [`node_checks`], [`hooks`], [`rolling_update`], [`tasks`].
+//! 4. Features: [`name_resolution`], [`power_fencing`], [`alerts`], [`storage_in_use`], [`validate`], [`volumes`],
+//!    [`live_migration`], [`metrics`], [`node_checks`], [`hooks`], [`rolling_update`], [`tasks`].
 //! 5. Entry points: [`web`], [`api`], [`event_loop`], [`server`].
 //! 6. Wiring: [`lifecycle`], and `fake` for tests.
 //!
@@ -51,6 +51,7 @@ mod runtime;
 mod secrets;
 mod server;
 pub mod settings;
+mod storage_in_use;
 mod system;
 mod tasks;
 mod validate;

@@ -15,6 +15,7 @@ const TRIES_MAX: usize = 10;
 const RESERVE_IN: u8 = 0x5E;
 const READ_KEYS: u8 = 0;
 const READ_RESERVATION: u8 = 1;
+const REPORT_CAPABILITIES: u8 = 2;
 /// The PERSISTENT RESERVE OUT opcode, followed by its service actions.
 const RESERVE_OUT: u8 = 0x5F;
 const REGISTER: u8 = 0;
@@ -117,6 +118,15 @@ impl Device {
         let (header, rest) = buffer.split_at(8);
         let length = u32::from_be_bytes([header[4], header[5], header[6], header[7]]) as usize;
         Ok(&rest[..length.min(rest.len())])
+    }
+
+    /// Returns true if the disk says that it forgets its reservation at a loss of power. It refuses to register then.
+    pub(crate) fn lacks_aptpl(&self) -> bool {
+        let mut report = [0; 8];
+        self.namespace.is_none()
+            && self.reserve_in(REPORT_CAPABILITIES, &mut report).is_ok()
+            && report[1] == 8
+            && report[2] & 1 == 0
     }
 
     fn read_scsi(&self) -> Result<ReservationState, DeviceError> {

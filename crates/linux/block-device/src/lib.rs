@@ -17,6 +17,9 @@ mod containers;
 mod device;
 mod device_mapper;
 mod eligibility;
+mod file_system;
+pub mod holders;
+mod identity;
 mod ioctl;
 mod key;
 mod layout;
@@ -40,6 +43,7 @@ mod unmount;
 pub mod witness_blocks;
 
 pub use blkid::FileSystem;
+pub use identity::ActiveVolume;
 pub use key::Key;
 pub use layout::{Layout, Volume};
 pub use mount_users::of as users_of;

@@ -4,13 +4,15 @@
 //! snapshot for the physical volume, and the node's own filters and devices file do not matter.
 
 use crate::program::{self, ProgramFailure};
-use crate::{DiskError, Stack};
+use crate::{Disk, DiskError, Stack};
 use serde::Deserialize;
 use serde::de::DeserializeOwned;
 use std::collections::BTreeMap;
 
 /// The exit status of `lvm` for an option that it does not know.
 const INVALID_COMMAND: i32 = 3;
+/// If this file exists, as on RHEL 9, the commands of an administrator see only the disks in it.
+const DEVICES_FILE: &str = "/etc/lvm/devices/system.devices";
 
 /// LVM, restricted to some physical volumes.
 pub(crate) struct Lvm {
@@ -68,6 +70,11 @@ impl LogicalVolume {
         format!("{}/{}", self.vg_name, self.lv_name)
     }
 
+    /// Returns the UUID as the device mapper has it.
+    pub(crate) fn uuid(&self) -> String {
+        self.lv_uuid.replace('-', "")
+    }
+
     /// Returns false for pools and snapshots.
     pub(crate) fn is_ordinary(&self) -> bool {
         let has_role = |role| self.lv_role.split(',').any(|own| own == role);
@@ -76,7 +83,7 @@ impl LogicalVolume {
 
     /// Returns the device of the volume, if it is active on these disks.
     pub(crate) fn device(&self, stack: &Stack) -> Option<String> {
-        let uuid = self.lv_uuid.replace('-', "");
+        let uuid = self.uuid();
         let found = stack.layers().find(|layer| layer.mapper_uuid.as_ref().is_some_and(|own| own.ends_with(&uuid)));
         found.map(|layer| layer.name.clone())
     }
@@ -129,6 +136,18 @@ impl Lvm {
         self.report("lvs", "lv_name,vg_name,lv_uuid,lv_role,lv_skip_activation")
     }
 
+    /// Takes no lock and writes nothing, because another node may own the disk.
+    pub(crate) fn has_mirror(&self) -> Result<bool, DiskError> {
+        let kinds = self.run(
+            "lvs",
+            "",
+            &["--readonly", "--nolocking", "--all", "--noheadings", "--options", "segtype,lv_name"],
+        )?;
+        let is_redundant =
+            |line: &str| line.starts_with("mirror") || line.starts_with("raid") && !line.starts_with("raid0");
+        Ok(kinds.lines().any(|line| is_redundant(line.trim()) && !line.contains("[pvmove")))
+    }
+
     /// Activates a volume, after marking it on the disk so that no machine does so at boot or by `vgchange -ay`.
     pub(crate) fn activate(&self, volume: &LogicalVolume) -> Result<(), DiskError> {
         let (group, name) = (&volume.vg_name, volume.full_name());
@@ -157,6 +176,36 @@ impl Lvm {
         let config = allow_activation(&volume.vg_name);
         Ok(self.run("lvextend", &config, &[option, amount, &volume.full_name()]).map(drop)?)
     }
+}
+
+/// Returns the problems of the active volumes on a disk that do not stop them yet.
+pub(crate) fn warnings(disk: &Disk, stack: &Stack) -> Vec<String> {
+    let volumes = || stack.layers().filter(|layer| layer.mapper_uuid.as_ref().is_some_and(|it| it.contains("LVM-")));
+    let pools = volumes().filter_map(|layer| layer.mapper_name.as_ref()).filter(|name| name.contains("-tpool"));
+    let pool_warning = |name: &String| match program::run("dmsetup", &["status", "--noflush", "--", name]) {
+        Ok(status) => Some(format!("the thin pool {name} {}", pool_problem(&status)?)),
+        Err(failure) => Some(format!("the thin pool {name} cannot be checked: {}", failure.stderr())),
+    };
+    let mut found = Vec::from_iter(pools.filter_map(pool_warning));
+    let number = disk.id.split_once('.').map_or("", |(_, number)| number);
+    let lacks_disk = |devices: String| !devices.contains(number) && !devices.contains("IDTYPE=crypt_uuid");
+    if volumes().next().is_some() && std::fs::read_to_string(DEVICES_FILE).is_ok_and(lacks_disk) {
+        found.push(format!("the LVM commands of this node do not see {}: vgimportdevices --all", disk.display_name()));
+    }
+    found
+}
+
+/// Reads a line of `dmsetup status` (the kernel's Documentation/admin-guide/device-mapper/thin-provisioning.rst).
+fn pool_problem(status: &str) -> Option<&'static str> {
+    let is_nearly_full = |usage: &str| {
+        let (used, total) = usage.split_once('/')?;
+        Some(used.parse::<f64>().ok()? >= 0.9 * total.parse::<f64>().ok()?)
+    };
+    status.split_whitespace().rev().find_map(|word| match word {
+        "Fail" | "Error" | "ro" | "needs_check" => Some("needs a repair: lvconvert --repair"),
+        "out_of_data_space" => Some("is full: lvextend"),
+        usage => is_nearly_full(usage)?.then_some("is more than 90 % full: lvextend"),
+    })
 }
 
 /// Overrides the `volume_list` with which administrators keep their nodes from activating shared volumes.
@@ -198,6 +247,15 @@ mod tests {
         let two = volumes(&[("data", "public"), ("log", "public")]);
         assert!(select(&two, None).unwrap_err().message.ends_with("san/data=/srv/data"));
         assert!(select(&[], None).is_err() && parse_report::<LogicalVolume>("").is_err());
+    }
+
+    #[test]
+    fn thin_pool_is_reported_before_it_is_full() {
+        let problem =
+            |usage| pool_problem(&format!("0 81920 thin-pool 1 {usage} discard_passdown queue_if_no_space - 256"));
+        assert_eq!(problem("11/1024 100/640 - rw"), None);
+        assert!(problem("1000/1024 100/640 - rw").unwrap().contains("90 %"));
+        assert!(problem("11/1024 640/640 - out_of_data_space").unwrap().starts_with("is full"));
     }
 
     #[test]

@@ -80,7 +80,7 @@ pub(crate) fn find_in_other_namespace(stack: &Stack) -> Option<String> {
     Some(format!("the container or mount namespace of {} has it at {}", describe(&[pid]), point.display()))
 }
 
-fn pids() -> impl Iterator<Item = u32> {
+pub(crate) fn pids() -> impl Iterator<Item = u32> {
     os::process::all_pids().unwrap_or_default().into_iter().map(i32::cast_unsigned)
 }
 
@@ -93,7 +93,7 @@ fn namespace_of(pid: u32) -> Option<PathBuf> {
 }
 
 /// Returns the links in the directory of a process, such as `cwd` and `fd/3`, with their targets.
-fn links(pid: u32) -> impl Iterator<Item = (String, PathBuf)> {
+pub(crate) fn links(pid: u32) -> impl Iterator<Item = (String, PathBuf)> {
     let files = fs::read_dir(format!("/proc/{pid}/fd")).into_iter().flatten().flatten();
     let files = files.map(|entry| format!("fd/{}", entry.file_name().to_string_lossy()));
     let links = ["cwd", "root", "exe"].map(str::to_owned).into_iter().chain(files);

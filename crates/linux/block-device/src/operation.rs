@@ -51,6 +51,19 @@ pub enum DiskOperation {
     },
     /// Extends each layer to the size of the one below it. Replies with a description of each change.
     Grow(Growth),
+    /// Reads the size of a disk again, which may have grown on another node.
+    Rescan {
+        disk: String,
+    },
+    /// Replies with those of the idle disks that have left the volume groups of the used ones.
+    FormerMembers {
+        used: Vec<String>,
+        idle: Vec<String>,
+    },
+    /// Lets the owner of each file on NFS keep its access when the file is given to somebody else.
+    KeepAccess {
+        files: Vec<String>,
+    },
     /// Labels an empty disk as this owner's witness disk, or verifies that it already is.
     Claim {
         disk: String,
@@ -110,6 +123,9 @@ pub struct Activation {
     pub is_raw: bool,
     /// The ids of the disks that the volume group had last time. They tell a disk from a snapshot of it.
     pub known_ids: Vec<String>,
+    /// The partition number or the UUID of the logical volume that [`VolumeSelector::Only`] has selected last time.
+    #[serde(default)]
+    pub last_volume: String,
     /// Prefix of the names of LUKS devices.
     pub name_prefix: String,
 }
@@ -126,6 +142,9 @@ pub struct PathReport {
     pub working: usize,
     /// What is wrong with each of the others.
     pub lost: Vec<String>,
+    /// Problems of the layers on the disk.
+    #[serde(default)]
+    pub warnings: Vec<String>,
 }
 
 /// Unmounts the disks from these directories in reverse order, closes their layers, and releases them.

@@ -64,8 +64,11 @@ impl ProbedPaths {
         let is_failed = |path: &&Disk| machine.attribute(&path.name, "dev").is_some_and(|it| failed.contains(&it));
         let unused = self.working.iter().filter(is_failed).map(|path| format!("{} is failed in the map", path.name));
         let unused: Vec<String> = unused.collect();
-        let report =
-            PathReport { working: self.working.len() - unused.len(), lost: [&self.lost[..], &unused].concat() };
+        let report = PathReport {
+            working: self.working.len() - unused.len(),
+            lost: [&self.lost[..], &unused].concat(),
+            warnings: Vec::new(),
+        };
         if report.working == 0 { Err(io::Error::other(report.lost.join(", ")).into()) } else { Ok(report) }
     }
 }

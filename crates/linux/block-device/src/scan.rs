@@ -2,6 +2,7 @@
 
 use crate::device::{Access, Device};
 use crate::eligibility::obstacle;
+use crate::lvm::Lvm;
 use crate::parallel::{Wait, in_parallel};
 use crate::paths::on_any_path;
 use crate::reservation::{DeviceError, Reservations};
@@ -50,9 +51,12 @@ pub(crate) fn scan_all(machine: &Machine) -> Vec<ScannedDisk> {
 
 fn scan_disk(machine: &Machine, disk: Disk) -> ScannedDisk {
     let paths = if disk.map_name.is_some() { machine.paths_of(&disk) } else { vec![disk.clone()] };
-    let read = on_any_path(machine, paths.clone(), |path| Device::open(path, Access::Shared)?.read());
+    let read = on_any_path(machine, paths.clone(), |path| {
+        let mut device = Device::open(path, Access::Shared)?;
+        Ok((device.read()?, device.lacks_aptpl()))
+    });
     let (takes_reservations, holder) = match read {
-        Ok(registered) => (Some(true), registered.holder),
+        Ok((registered, lacks_aptpl)) => (Some(!lacks_aptpl), registered.holder),
         Err(DeviceError::Conflict) => (Some(true), None),
         Err(DeviceError::Unsupported) => (Some(false), None),
         // Do not read its content, which a map without paths would queue indefinitely.
@@ -76,6 +80,15 @@ fn read_content(machine: &Machine, scanned: &mut ScannedDisk) -> Result<(), Disk
     let export = blkid::export(&scanned.disk)?;
     scanned.file_systems = blkid::parse(&export, &scanned.disk);
     scanned.layout = Some(layout::read(machine, &scanned.disk, &export)?);
+    let members =
+        scanned.disk.devices().filter(|device| blkid::value(&export, device, "TYPE") == blkid::PHYSICAL_VOLUME);
+    let members = Vec::from_iter(members.map(str::to_owned));
+    // Two nodes that each reach one half could not fence each other. If LVM does not work, the start says so.
+    if !members.is_empty() && Lvm::on(&members).has_mirror().unwrap_or(false) {
+        scanned
+            .obstacle
+            .get_or_insert("its LVM RAID or mirror would fail with any one of its disks; mirror on the array".into());
+    }
     Ok(())
 }
 

@@ -4,6 +4,7 @@
 mod acquire;
 mod activate;
 mod grow;
+mod members;
 mod release;
 mod witness;
 
@@ -11,7 +12,9 @@ use crate::operation::PathReport;
 use crate::paths::{Paths, probe};
 use crate::program;
 use crate::reservation::{self, DeviceError};
-use crate::{Disk, DiskError, DiskErrorKind, DiskOperation, Key, Machine, device_mapper, scan};
+use crate::{
+    Disk, DiskError, DiskErrorKind, DiskOperation, Key, Machine, Stack, device_mapper, file_system, lvm, scan,
+};
 use serde::Serialize;
 use std::ffi::OsString;
 use std::io::Write;
@@ -49,6 +52,9 @@ pub fn run(mut arguments: impl Iterator<Item = OsString>) -> ExitCode {
         DiskOperation::Release(request) => reply(release::release(machine, &request)),
         DiskOperation::Deactivate { disk } => reply(release::deactivate(machine, &existing(machine, &[disk]))),
         DiskOperation::Grow(request) => reply(grow::grow(machine, &request)),
+        DiskOperation::Rescan { disk } => reply(find(machine, &disk).and_then(|disk| grow::rescan(machine, &disk))),
+        DiskOperation::FormerMembers { used, idle } => reply(members::former(machine, &used, &idle)),
+        DiskOperation::KeepAccess { files } => reply(files.iter().try_for_each(|file| file_system::keep_access(file))),
         DiskOperation::Claim { disk, owner } => reply(retry_while_busy(|| witness::claim(machine, &disk, &owner))),
         DiskOperation::ReadBlock { id, block } => reply(witness::read(machine, &id, block)),
         DiskOperation::ReplaceBlock { id, block, before, after } => {
@@ -127,6 +133,12 @@ fn mount(machine: &Machine, device: &str, directory: &str, options: &str) -> Res
     if let Some(other) = os::mounts::at(&machine.mounts()?, path).last() {
         return Err(DiskError::failed(format!("{} is already mounted at {directory}", other.source)));
     }
+    if let Some(inner) = machine.mounts()?.iter().find(|it| it.point.starts_with(path) && it.device().is_some()) {
+        let inner = inner.point.display();
+        return Err(DiskError::failed(format!(
+            "mounting {directory} would hide the disk at {inner}, which has to come second"
+        )));
+    }
     let options: &[&str] = if options.is_empty() { &[] } else { &["-o", options] };
     program::run("mount", &[options, &[&format!("/dev/{device}"), directory]].concat())?;
     Ok(())
@@ -140,10 +152,7 @@ fn check(
 ) -> Result<Vec<PathReport>, DiskError> {
     let check = |name: &String| retry_while_busy(|| check_disk(machine, &find(machine, name)?, key));
     let reports = disks.iter().map(check).collect::<Result<_, _>>()?;
-    for directory in directories {
-        let read = std::fs::read_dir(directory).and_then(|mut entries| entries.next().transpose());
-        read.map_err(|error| DiskError::failed(format!("{directory} cannot be read: {error}")))?;
-    }
+    directories.iter().try_for_each(|directory| file_system::check(machine, directory))?;
     Ok(reports)
 }
 
@@ -159,5 +168,6 @@ fn check_disk(machine: &Machine, disk: &Disk, key: Option<Key>) -> Result<PathRe
             error => error_of(disk)(error),
         })?;
     }
-    probed.usable(machine, disk).map_err(error_of(disk))
+    let report = probed.usable(machine, disk).map_err(error_of(disk))?;
+    Ok(PathReport { warnings: lvm::warnings(disk, &Stack::on_disks(machine, std::slice::from_ref(disk))), ..report })
 }

@@ -96,7 +96,7 @@ impl Disk {
 /// Access to `/sys`, `/proc` and `/dev` under a root directory. Tests use a fake tree.
 #[derive(Clone, Debug)]
 pub struct Machine {
-    root: PathBuf,
+    pub(crate) root: PathBuf,
 }
 
 impl Default for Machine {
@@ -284,7 +284,7 @@ impl Machine {
         found
     }
 
-    pub(crate) fn size_bytes(&self, device: &str) -> Option<u64> {
+    pub fn size_bytes(&self, device: &str) -> Option<u64> {
         Some(self.attribute(device, "size")?.parse::<u64>().ok()? * SECTOR_BYTES)
     }
 
@@ -369,7 +369,7 @@ impl Machine {
         Some(Disk { id: id.to_owned(), ..disk })
     }
 
-    fn read_disk(&self, name: &str) -> Option<Disk> {
+    pub(crate) fn read_disk(&self, name: &str) -> Option<Disk> {
         let directory = self.sysfs_path(name);
         let size_bytes = self.size_bytes(name)?;
         let partition = |entry: &String| {
@@ -389,7 +389,7 @@ impl Machine {
         })
     }
 
-    fn id_of(&self, name: &str) -> Option<String> {
+    pub(crate) fn id_of(&self, name: &str) -> Option<String> {
         if self.is_map(name) {
             return self.id_of_map(name);
         }
@@ -401,7 +401,7 @@ impl Machine {
     }
 
     /// Returns the directory of a disk, a partition or a stacked device.
-    fn sysfs_path(&self, name: &str) -> PathBuf {
+    pub(crate) fn sysfs_path(&self, name: &str) -> PathBuf {
         let whole = self.root.join("sys/block").join(name);
         if whole.exists() { whole } else { self.root.join("sys/class/block").join(name) }
     }
@@ -424,7 +424,7 @@ fn udev_link_names(id: &str) -> Vec<String> {
     }
 }
 
-fn names_in(directory: &Path) -> Vec<String> {
+pub(crate) fn names_in(directory: &Path) -> Vec<String> {
     let entries = fs::read_dir(directory).into_iter().flatten().flatten();
     let mut names: Vec<String> = entries.filter_map(|entry| entry.file_name().into_string().ok()).collect();
     names.sort();

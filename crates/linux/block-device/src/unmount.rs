@@ -93,8 +93,12 @@ fn sync_and_unmount(directory: &Path) -> Result<(), UnmountError> {
 
 /// Kills the processes that use the matching mounts, and names them on stderr.
 pub(crate) fn kill_users(is_match: &impl Fn(&Mount) -> bool) {
+    kill(mount_users::matching(is_match));
+}
+
+pub(crate) fn kill(pids: Vec<u32>) {
     let is_spared = |pid: Pid| pid.is_init() || pid == getpid() || Some(pid) == getppid();
-    for number in mount_users::matching(is_match) {
+    for number in pids {
         let name = mount_users::describe(&[number]);
         let pid = Pid::from_raw(number as i32).filter(|pid| !is_spared(*pid));
         if pid.is_some_and(|pid| kill_process(pid, Signal::KILL).is_ok()) {

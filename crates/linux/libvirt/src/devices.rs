@@ -10,6 +10,16 @@ pub(crate) fn name_of(major: u32, minor: u32) -> Option<String> {
     Some(fs::read_link(format!("/sys/dev/block/{major}:{minor}")).ok()?.file_name()?.to_str()?.to_owned())
 }
 
+/// Returns the path of a device that means the same on every node. One that does not exist here is left to the start.
+pub fn stable_path(path: &str) -> Result<String, crate::Error> {
+    let machine = block_device::Machine::default();
+    machine.stable_path(path).or_else(|| machine.device_at(path).is_none().then(|| path.into())).ok_or_else(|| {
+        crate::Error::unusable(format!(
+            "the disk {path} may be another disk on another node; name it by its path in /dev/disk/by-id"
+        ))
+    })
+}
+
 /// Returns true if the device is the disk with this id, a path to it, or one of its partitions.
 pub fn is_of_disk(id: &str, device: &str) -> bool {
     block_device::Machine::default().paths_to(id).iter().any(|disk| disk.devices().any(|own| own == device))

@@ -13,11 +13,12 @@ pub mod migration;
 mod partition;
 mod programs;
 pub mod rpc;
+pub mod status;
 pub mod storage;
 pub mod tpm;
 mod virsh;
 
-pub use definition::{Definition, Purpose, StorageUse};
+pub use definition::{Definition, ImageRecord, Purpose, StorageUse};
 pub use error::Error;
 pub use partition::Partition;
 pub use programs::{ChildProcesses, Programs};

@@ -17,7 +17,7 @@ pub fn definition_file(name: &str) -> PathBuf {
 
 /// Returns true if libvirt runs a domain of this name that the cluster has not started.
 pub fn runs_outside_cluster(name: &str) -> bool {
-    let status = std::fs::read_to_string(format!("/run/libvirt/qemu/{name}.xml"));
+    let status = crate::status::read(name);
     status.is_ok_and(|status| !status.contains(&format!("<partition>{}", crate::partition::PREFIX)))
 }
 
@@ -129,7 +129,7 @@ impl<P: Programs> Virsh<P> {
         for [pool, volume] in definition.pool_volumes() {
             volumes.push(self.run(&["vol-dumpxml", "--pool", &pool, "--vol", &volume]).await?);
         }
-        let definition = definition.with_volume_paths(&volumes)?;
+        let definition = definition.with_volume_paths(&volumes)?.with_device_paths(crate::devices::stable_path)?;
         let platform = definition.platform();
         let arguments = ["domcapabilities"].into_iter().chain(platform.iter().map(String::as_str));
         definition.pinned(&self.run(&arguments.collect::<Vec<_>>()).await?)
@@ -182,7 +182,16 @@ impl<P: Programs> Virsh<P> {
 
     /// Asks the guest agent for the time. A plain ping would mark the domain as tainted.
     pub async fn ping_guest_agent(&self, domain: &str) -> Result<(), Error> {
-        self.run(&["domtime", domain]).await.map(drop)
+        match self.run(&["domtime", domain]).await {
+            // This is the agent's own answer while a backup has frozen the guest's file systems.
+            Err(Error::Failed(why)) if why.contains("has been disabled") => Ok(()),
+            result => result.map(drop),
+        }
+    }
+
+    /// Tells QEMU and the guest the new size of a disk.
+    pub async fn resize(&self, domain: &str, path: &str, bytes: u64) -> Result<(), Error> {
+        self.run(&["blockresize", domain, path, &format!("{bytes}B")]).await.map(drop)
     }
 
     /// Migrates a domain to the libvirt behind `socket`, where it stays paused. Its memory goes through that socket

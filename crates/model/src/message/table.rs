@@ -750,4 +750,7 @@ message_table! {
     1046 NothingToRebuild { node } "{node} has no replica that could be copied from a primary on another node";
     1047 RebuildWasRequested { resource node } "The data of \"{resource}\" on {node} is replaced by request.";
     1048 CommitsNeedReplica { resource node } "Without its replica on {node}, commits of \"{resource}\" would wait for a standby";
+    // Moves of virtual machines.
+    1049 MigrationFailed { resource to why } "\"{resource}\" cannot be live-migrated to {to}: {why}; a move with --parameter 'Virtual Machine=2' restarts it instead";
+    1050 LacksRequirement { what resource } "lacks the {what}, which \"{resource}\" needs";
 }

@@ -4,6 +4,7 @@ use crate::config_error::ConfigError;
 use crate::context::disk::{FileSystemCheck, MountSpec, VolumeName};
 use resource_schema::Start;
 use resource_schema::mount_properties::{MOUNT_OPTIONS, RUN_CHECK};
+use std::path::Path;
 
 /// System directories that must not be mounted over. Their subdirectories are allowed.
 const SYSTEM_DIRECTORIES: &[&str] = &[
@@ -25,7 +26,12 @@ pub(crate) fn options(start: &Start) -> String {
 
 /// Parses and validates the MountPoints property.
 pub(crate) fn mounts(items: &[String]) -> Result<Vec<MountSpec>, ConfigError> {
-    let mounts = items.iter().map(|item| parse_mount(item)).collect::<Result<Vec<_>, _>>()?;
+    let mut mounts = items.iter().map(|item| parse_mount(item)).collect::<Result<Vec<_>, _>>()?;
+    // An outer mount would hide an earlier one inside it.
+    let all = mounts.clone();
+    mounts.sort_by_key(|mount| {
+        all.iter().filter(|outer| Path::new(&mount.directory).starts_with(&outer.directory)).count()
+    });
     let is_duplicate = |mount: &MountSpec| {
         mounts.iter().filter(|other| other.directory == mount.directory || other.volume == mount.volume).count() > 1
     };

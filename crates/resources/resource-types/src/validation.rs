@@ -64,7 +64,7 @@ pub fn check_property(start: &Start, name: &str, subnets: &[Subnet]) -> Result<(
 /// Something that a node must have for a resource to start there.
 #[derive(Clone, PartialEq, Eq, PartialOrd, Ord, Debug)]
 pub struct Requirement {
-    /// `program`, `agent`, `directory`, `file`, `user`, `group`, `unit`, `bridge`, or a `network` of libvirt.
+    /// `program`, `agent`, `directory`, `file`, `user`, `group`, `unit`, or one of [`libvirt::Definition::node_needs`].
     pub kind: &'static str,
     pub name: String,
 }
@@ -72,8 +72,7 @@ pub struct Requirement {
 fn domain_requirements(start: &Start) -> Vec<(&'static str, String)> {
     let mut all = vec![("program", libvirt::VIRSH.to_owned())];
     if let Ok(domain) = libvirt::Definition::parse(start.text(schema::libvirt_domain::DOMAIN_XML)) {
-        let needs = [("file", domain.read_only_files()), ("bridge", domain.bridges()), ("network", domain.networks())];
-        all.extend(needs.into_iter().flat_map(|(kind, names)| names.into_iter().map(move |name| (kind, name))));
+        all.extend(domain.read_only_files().into_iter().map(|path| ("file", path)).chain(domain.node_needs()));
     }
     all
 }
@@ -94,7 +93,7 @@ pub fn requirements(start: &Start) -> Vec<Requirement> {
         Some(SERVICE) => vec![of("unit", "ServiceName")],
         Some(CONTAINER) => vec![of("program", "Engine")],
         Some(FILE_SHARE) => vec![of("directory", "Path")],
-        Some(VIRTUAL_MACHINE) => vec![of("file", "Image")],
+        Some(VIRTUAL_MACHINE) => vec![of("file", "Image"), of("bridge", "Bridge")],
         Some(LIBVIRT_DOMAIN) => domain_requirements(start),
         Some(_) => Vec::new(),
         None => match AgentName::parse(&start.type_name) {

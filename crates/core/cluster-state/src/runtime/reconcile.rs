@@ -241,6 +241,7 @@ impl State {
         let may_run =
             stays && runtime.preempted_by.is_none() && !config.deleting && self.must_stop_for_health(group).is_none();
         let nothing = Expression::default();
+        let derived = self.with_derived_dependencies(group, |id| may_run && self.desired_online(id));
         let members = self.members_of(config).map(|member| {
             let resource = member.runtime;
             let desired = may_run && member.desired_online && resource.hold.is_none();
@@ -259,7 +260,7 @@ impl State {
                 needs: if injected!(self.injected_faults.ignore_dependencies) {
                     &nothing
                 } else {
-                    &member.config.dependencies
+                    derived.get(&member.config.id).unwrap_or(&member.config.dependencies)
                 },
             }
         });

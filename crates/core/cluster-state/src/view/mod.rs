@@ -13,6 +13,7 @@ pub(crate) mod queries;
 pub mod quorum_votes;
 pub mod routes;
 pub mod status_information;
+mod storage_in_use;
 
 pub use crate::admin::cluster::witness::WitnessLocation;
 use crate::outcome::{Assignment, Demand, Event};
@@ -246,6 +247,7 @@ impl State {
         self.add_address_providers(resource, &mut properties);
         self.normalize_agent_booleans(type_name, &mut properties);
         self.complete_disk(type_name, &mut properties);
+        self.use_recorded_storage(resource, &mut properties);
         self.complete_machine(resource, &mut properties);
         self.complete_promotable(resource, &mut properties);
         self.complete_file_share(resource, &mut properties);
@@ -301,7 +303,8 @@ impl State {
             Some(Value::MultiSz(ids)) => ids.clone(),
             _ => Vec::new(),
         });
-        let ids = self.private_sz(resource, DISK_ID).into_iter().chain(others.concat());
+        let own = self.recorded_disk(resource, DISK_ID).or_else(|| self.private_sz(resource, DISK_ID));
+        let ids = own.clone().into_iter().chain(others.concat().into_iter().filter(|id| Some(id) != own.as_ref()));
         ids.map(|id| id.trim().to_owned()).filter(|id| !id.is_empty()).collect()
     }
 

@@ -1,9 +1,10 @@
 //! `Libvirt Domain`: a virtual machine that libvirt runs.
 
-use super::virtual_machine::TERMINATE_DELAY;
+use super::virtual_machine::{HEALTH_CHECK_GRACE, TERMINATE_DELAY};
 use crate::built_in::BuiltInType;
 use crate::health_properties::{HEALTH_CHECK, HEALTH_CHECK_TIMEOUT};
 use crate::leftover::{Leftover, LeftoverRule};
+use crate::storage_in_use::STORAGE_IN_USE;
 use model::property::Range::Any;
 use model::property::row::{dword, text};
 
@@ -12,6 +13,7 @@ pub const TYPE: BuiltInType = BuiltInType {
         text(DOMAIN_XML, "the definition of the domain; `quorate domain set` checks and changes it").required(),
         HEALTH_CHECK,
         HEALTH_CHECK_TIMEOUT,
+        STORAGE_IN_USE,
         dword(
             TERMINATE_DELAY,
             180_000,
@@ -21,6 +23,7 @@ pub const TYPE: BuiltInType = BuiltInType {
         .unit("ms"),
         text(TPM_STATE, "the directory with the state of its TPM, to which /var/lib/libvirt/swtpm/UUID is linked"),
     ],
+    optional: &[HEALTH_CHECK_GRACE],
     level: 3,
     migrates: true,
     // Its processes are in a cgroup that the resource host kills, and its disks are resources that fence by themselves.

@@ -3,6 +3,7 @@
 use crate::built_in::{BuiltInType, CAN_BE_QUORUM, ResourceClass};
 use crate::leftover::{Leftover, LeftoverRule, ResourceSettings};
 use crate::mount_properties::{MOUNT_OPTIONS, RUN_CHECK};
+use crate::storage_in_use::STORAGE_IN_USE;
 use model::property::row::{SWITCH, dword, list, text};
 use model::{Incarnation, NodeId, SET_BACKUP_MODE, disk_controls};
 
@@ -22,6 +23,7 @@ pub const TYPE: BuiltInType = BuiltInType {
             MOUNT_POINTS,
             "where its file system is mounted: /srv/data. With several partitions or logical volumes, name each: 1=/srv/data,2=/srv/log or data=/srv/data,log=/srv/log",
         ),
+        STORAGE_IN_USE,
         dword("TakeFromOthers", 0, SWITCH, "take the disk even if another cluster or program has reserved it"),
         dword(
             USE_RESERVATIONS,

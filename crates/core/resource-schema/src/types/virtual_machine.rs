@@ -4,7 +4,9 @@ use super::physical_disk::USE_RESERVATIONS;
 use crate::built_in::BuiltInType;
 use crate::health_properties::{HEALTH_CHECK, HEALTH_CHECK_TIMEOUT, STARTUP_TIME};
 use crate::leftover::{Leftover, LeftoverRule, ResourceSettings};
+use crate::storage_in_use::STORAGE_IN_USE;
 use model::Version;
+use model::property::Property;
 use model::property::Range::{Any, Within};
 use model::property::row::{SWITCH, dword, text};
 
@@ -21,6 +23,7 @@ pub const TYPE: BuiltInType = BuiltInType {
         text("Options", "additional QEMU options: -cdrom /srv/debian.iso -vnc :1"),
         dword("Processors", 1, Within(1, 1024), "number of virtual processors"),
         STARTUP_TIME,
+        STORAGE_IN_USE,
         dword(
             TERMINATE_DELAY,
             180_000,
@@ -30,6 +33,7 @@ pub const TYPE: BuiltInType = BuiltInType {
         .unit("ms"),
     ],
     optional: &[
+        HEALTH_CHECK_GRACE,
         dword(SANDBOX, 1, SWITCH, "run QEMU as an unprivileged user and in its sandbox, as far as Options allow that")
             .since(3),
         dword(TAKE_FROM_OTHERS, 0, SWITCH, "take its device even if another cluster or program has reserved it")
@@ -53,6 +57,11 @@ pub const TERMINATE_DELAY: &str = "TerminateDelay";
 pub const IMAGE: &str = "Image";
 pub const SANDBOX: &str = "Sandbox";
 pub const TAKE_FROM_OTHERS: &str = "TakeFromOthers";
+
+pub const HEALTH_CHECK_GRACE: Property =
+    dword("HealthCheckGrace", 120_000, Any, "how long its health check may keep failing, as it does during a reboot")
+        .unit("ms")
+        .since(4);
 
 /// Extra property passed to a Virtual Machine: the ids of the disk resources in its group, which do their own fencing.
 pub const GROUP_DISKS: &str = "GroupDisks";

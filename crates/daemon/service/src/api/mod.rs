@@ -13,6 +13,7 @@ pub mod disks;
 mod encryption;
 mod library_hooks;
 mod membership;
+mod move_targets;
 mod name_server;
 mod node_controls;
 mod plan;
@@ -295,6 +296,9 @@ impl ClientApi {
         let disks = busy_disks::affected_by(&latest.state, &command);
         if !disks.is_empty() {
             Box::pin(busy_disks::check(self, &latest.state, disks)).await?;
+        }
+        if move_targets::applies_to(&latest.state, &command) {
+            Box::pin(move_targets::refresh(self, &latest.state)).await;
         }
         drop(latest);
         let mut told = Vec::new();

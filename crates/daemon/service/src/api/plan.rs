@@ -20,6 +20,12 @@ use wire::supposition::Supposed;
 impl ClientApi {
     /// Returns the state to answer a query from: the current one, or the result of the request's hypothetical steps.
     pub(super) async fn state_for_query(&self, request: &wire::QueryRequest) -> Result<Arc<PublishedState>, Refusal> {
+        if let Some(Supposed::Command(last)) = request.supposed.last().and_then(|it| it.supposed.as_ref()) {
+            let latest = self.router.latest.get();
+            if super::move_targets::applies_to(&latest.state, &decode_command(Some(last.clone()))?) {
+                Box::pin(super::move_targets::refresh(self, &latest.state)).await;
+            }
+        }
         let published = self.published(request.consistency).await?;
         if let Some(Query::Check(check)) = request.query.as_ref().filter(|_| request.supposed.is_empty()) {
             let state =

@@ -84,7 +84,10 @@ impl Shell for EventLoop {
 
     fn command_host(&mut self, mut command: HostCommand) {
         if let HostCommand::Start(start) = &mut command {
+            let refusal = crate::storage_in_use::use_current_images(start);
             self.vault.resolve_secrets(self.node.state(), start);
+            // Hosts of every release fail a start that has this error.
+            refusal.into_iter().for_each(|why| start.secrets.error = why);
         }
         self.host.send(command, self.node.state());
     }

@@ -44,6 +44,8 @@ async fn spawn_state_watchers(api: ClientApi, described: UnboundedReceiver<Descr
     tokio::spawn(crate::rolling_update::watch(api.clone()));
     tokio::spawn(tasks::systemd_units::watch(api.clone()));
     tokio::spawn(tasks::autoactivation::watch(api.clone()));
+    tokio::spawn(crate::storage_in_use::watch(api.clone()));
+    tokio::spawn(crate::validate::machine_needs::watch(api.clone()));
     tokio::spawn(tasks::descriptions::submit(api.clone(), described));
     tokio::spawn(tasks::online_changes::watch(api.clone()));
     tokio::spawn(tasks::library_notifications::watch(api.clone()));

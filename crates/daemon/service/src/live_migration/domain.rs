@@ -110,6 +110,7 @@ impl LiveMigrations {
         }
         let incarnation = self.api.router.latest.get().state.active_incarnation(migration.to);
         let incarnation = incarnation.ok_or(MigrationError::NoResponse)?;
+        let live = live.with_device_paths(|path| libvirt::devices::stable_path(path).or_else(|_| Ok(path.into())))?;
         Ok(live.for_launch(&Partition::new(start.resource, incarnation, migration.attempt.next()))?)
     }
 }

@@ -12,6 +12,7 @@ mod fencing;
 mod hourly;
 mod leftovers;
 mod machine;
+pub(crate) mod machine_needs;
 mod requirements;
 
 pub use hourly::watch;

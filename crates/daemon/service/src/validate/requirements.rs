@@ -5,7 +5,7 @@ use crate::runtime::display::node_name;
 use crate::system::subprocess::program;
 use cluster_state::State;
 use cluster_state::config::ResourceConfig;
-use model::{NodeId, shell_word};
+use model::{GroupId, NodeId, ResourceId, shell_word};
 use os::ProgramError;
 use proto::client::Finding;
 use proto::client::Severity::Warning;
@@ -22,8 +22,12 @@ const SCRIPT: &str = r#"while read -r kind name; do
     program | agent) case $name in /*) [ -f "$name" ] && [ -x "$name" ] ;; *) command -v -- "$name" ;; esac ;;
     directory) [ -d "$name" ] ;;
     file) [ -e "$name" ] ;;
-    bridge) [ -e "/sys/class/net/$name" ] ;;
+    bridge | interface) [ -e "/sys/class/net/$name" ] ;;
     network) [ -e "/run/libvirt/network/$name.xml" ] ;;
+    address) ! own=$(ip -o address show to "$name") || [ -n "$own" ] ;;
+    filter) [ -e "/etc/libvirt/nwfilter/$name.xml" ] ;;
+    secret) virsh --connect qemu:///system secret-list | grep -qiF -- "$name" ;;
+    pool) grep -qvx 0 /sys/kernel/mm/hugepages/*/nr_*hugepages ;;
     user) getent -- passwd "$name" ;;
     group) getent -- group "$name" ;;
     unit) state=$(systemctl show --property=LoadState --value -- "$name") || printf '? unit %s\n' "$name" >&3
@@ -37,9 +41,13 @@ pub async fn findings(state: &State, me: NodeId) -> Vec<Finding> {
     if needed.is_empty() {
         return Vec::new();
     }
-    let input: String = needed.keys().map(|line| format!("{line}\n")).collect();
-    let output = program(&["/bin/sh", "-c", SCRIPT]).input(input).timeout(TIMEOUT).output().await;
-    report(&node, &needed, output.map(|output| output.stdout))
+    report(&node, &needed, find_missing(needed.keys().cloned().collect()).await)
+}
+
+/// Returns the output of [`SCRIPT`].
+pub(crate) async fn find_missing(needed: BTreeSet<String>) -> Result<String, ProgramError> {
+    let input: String = needed.iter().map(|line| format!("{line}\n")).collect();
+    Ok(program(&["/bin/sh", "-c", SCRIPT]).input(input).timeout(TIMEOUT).output().await?.stdout)
 }
 
 fn report(node: &str, needed: &BTreeMap<String, String>, output: Result<String, ProgramError>) -> Vec<Finding> {
@@ -75,15 +83,23 @@ fn needed_on(state: &State, node: NodeId) -> BTreeMap<String, String> {
     let mut needed = BTreeMap::new();
     for group in state.config().groups.values().filter(|group| state.possible_owners_of_group(group.id).contains(&node))
     {
-        let resources = || group.resources.iter().map(|id| &state.config().resources[id]);
-        let provided: Vec<String> = resources().flat_map(|resource| provided_paths(state, resource)).collect();
-        let is_provided =
-            |it: &Requirement| provided.iter().any(|path| std::path::Path::new(&it.name).starts_with(path));
-        for start in resources().filter_map(|resource| state.next_start_spec(resource.id)) {
-            for Requirement { kind, name } in requirements(&start).into_iter().filter(|it| !is_provided(it)) {
-                needed.entry(format!("{kind} {name}")).or_insert_with(|| start.resource_name.clone());
-            }
+        for (id, line) in needed_by(state, group.id) {
+            needed.entry(line).or_insert_with(|| state.config().resources[&id].name.clone());
         }
+    }
+    needed
+}
+
+/// Returns the requirements of a group's resources as `KIND NAME`, without what the group brings along.
+pub(crate) fn needed_by(state: &State, group: GroupId) -> Vec<(ResourceId, String)> {
+    let resources = || state.config().groups[&group].resources.iter().map(|id| &state.config().resources[id]);
+    let provided: Vec<String> = resources().flat_map(|resource| provided_paths(state, resource)).collect();
+    let is_provided = |it: &Requirement| provided.iter().any(|path| std::path::Path::new(&it.name).starts_with(path));
+    let mut needed = Vec::new();
+    for mut start in resources().filter_map(|resource| state.next_start_spec(resource.id)) {
+        crate::storage_in_use::use_current_images(&mut start);
+        let own = requirements(&start).into_iter().filter(|it| !is_provided(it));
+        needed.extend(own.map(|Requirement { kind, name }| (start.resource, format!("{kind} {name}"))));
     }
     needed
 }

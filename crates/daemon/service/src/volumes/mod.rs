@@ -124,7 +124,7 @@ impl Volumes {
             let state = latest.get().state.clone();
             let is_member = state.active_incarnation(me) == Some(incarnation) && state.version() >= Version::SECOND;
             let mut current = missing.borrow_and_update().clone();
-            current.retain(|volume, _| state.is_shared_volume(*volume));
+            current.retain(|id, _| state.is_shared_volume(*id) || state.has_reported_requirements(*id));
             if is_member && *state.missing_volumes(me) != current {
                 let command =
                     MemberCommand::MissingVolumes { node: me, incarnation, missing: current.into_iter().collect() };

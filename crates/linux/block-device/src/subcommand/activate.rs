@@ -20,9 +20,13 @@ pub(super) fn activate(machine: &Machine, request: &Activation) -> Result<Activa
     }
     let disks = find_all(machine, &request.disks)?;
     let unlock = |device: &str| unlock(machine, device, &request.name_prefix);
+    let last = request.last_volume.as_str();
     let name = match &request.volume {
         VolumeSelector::LogicalVolume(name) => Some(name.as_str()),
-        selector => match unlock(select_partition(&disks[0], selector)?)? {
+        VolumeSelector::Only if disks[0].partitions.len() > 1 && !last.is_empty() && last.parse::<u32>().is_err() => {
+            None
+        }
+        selector => match unlock(select_partition(&disks[0], selector, last)?)? {
             (_, signature) if signature.kind == PHYSICAL_VOLUME => None,
             (device, _) => return Ok(Activated::Device(device)),
         },
@@ -43,7 +47,7 @@ pub(super) fn activate(machine: &Machine, request: &Activation) -> Result<Activa
     if !missing.is_empty() {
         return locate(&missing, &search(machine, &disks), &request.known_ids).map(Activated::NeedsDisks);
     }
-    let device = activate_logical_volume(machine, &lvm, &disks, name)?;
+    let device = activate_logical_volume(machine, &lvm, &disks, name, last)?;
     Ok(Activated::Device(if request.is_raw { device } else { unlock(&device)?.0 }))
 }
 
@@ -52,9 +56,11 @@ fn activate_logical_volume(
     lvm: &Lvm,
     disks: &[Disk],
     name: Option<&str>,
+    last: &str,
 ) -> Result<String, DiskError> {
     let volumes = lvm.logical_volumes()?;
-    let volume = lvm::select(&volumes, name)?;
+    let as_last_time = volumes.iter().find(|volume| name.is_none() && volume.uuid() == last);
+    let volume = as_last_time.map_or_else(|| lvm::select(&volumes, name), Ok)?;
     lvm.activate(volume)?;
     // LVM reports success if a volume with the same UUID is active on a copy of the disk.
     volume.device(&Stack::on_disks(machine, disks)).ok_or_else(|| {
@@ -77,10 +83,13 @@ fn unlock(machine: &Machine, device: &str, name_prefix: &str) -> Result<(String,
     Ok((decrypted, signature))
 }
 
-fn select_partition<'a>(disk: &'a Disk, selector: &VolumeSelector) -> Result<&'a str, DiskError> {
+fn select_partition<'a>(disk: &'a Disk, selector: &VolumeSelector, last: &str) -> Result<&'a str, DiskError> {
     let is_member = |device| blkid::signature(device).is_ok_and(|found| found.kind == PHYSICAL_VOLUME);
     match (selector, disk.partitions.as_slice()) {
         (VolumeSelector::Only, [first, _, ..]) if partitions_or_whole(disk).all(is_member) => Ok(&first.name),
+        (VolumeSelector::Only, [_, _, ..]) => {
+            disk.select(&last.parse().map_or(VolumeSelector::Only, VolumeSelector::Partition))
+        }
         _ => disk.select(selector),
     }
 }

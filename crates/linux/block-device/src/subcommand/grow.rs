@@ -1,9 +1,9 @@
 //! Extends the layers of a disk while it is in use, from the bottom up. Each step does nothing if its layer has the full
 //! size already, so an interrupted run can be repeated.
 
-use super::activate::partitions_or_whole;
+use super::members::physical_volumes;
 use super::{error_of, find, find_all};
-use crate::blkid::{self, PHYSICAL_VOLUME};
+use crate::blkid;
 use crate::lvm::Lvm;
 use crate::operation::Growth;
 use crate::paths::probe;
@@ -16,7 +16,7 @@ pub(super) fn grow(machine: &Machine, request: &Growth) -> Result<Vec<String>, D
         return Err(DiskError::configuration("a size is for a logical volume, and the disk has no LVM on it"));
     }
     for disk in find_all(machine, &request.disks)? {
-        update_size(machine, &disk, &probe(machine, &disk).map_err(error_of(&disk))?.working)?;
+        rescan(machine, &disk)?;
     }
     let grower = Grower { machine, request, disks: find_all(machine, &request.disks)? };
     for (device, directory) in &request.volumes {
@@ -53,6 +53,10 @@ fn sizes(machine: &Machine, request: &Growth) -> Result<Vec<(String, u64)>, Disk
         }
     };
     request.volumes.iter().map(size).collect()
+}
+
+pub(super) fn rescan(machine: &Machine, disk: &Disk) -> Result<(), DiskError> {
+    update_size(machine, disk, &probe(machine, disk).map_err(error_of(disk))?.working)
 }
 
 /// Has the kernel read the size of a disk again, on these paths.
@@ -113,11 +117,7 @@ impl Grower<'_> {
     }
 
     fn grow_logical_volume(&self, device: &str) -> Result<(), DiskError> {
-        let mut members = Vec::new();
-        for below in self.disks.iter().flat_map(partitions_or_whole) {
-            let below = luks::find_open(self.machine, below).unwrap_or_else(|| below.to_owned());
-            members.extend((blkid::signature(&below)?.kind == PHYSICAL_VOLUME).then_some(below));
-        }
+        let members = physical_volumes(self.machine, &self.disks)?;
         let lvm = Lvm::on(&members);
         for member in &members {
             self.grow_device(member)?;

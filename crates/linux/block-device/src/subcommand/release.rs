@@ -25,6 +25,9 @@ pub(super) fn release(machine: &Machine, request: &Release) -> Result<(), DiskEr
     let unmount = |directory: &Path| {
         unmount_all(machine, &stack, directory, request.force).map_err(|error| DiskError::failed(error.to_string()))
     };
+    if request.force {
+        crate::holders::remove(machine, &stack)?;
+    }
     request.directories.iter().rev().try_for_each(|directory| unmount(Path::new(directory)))?;
     let is_on_disk = |mount: &Mount| stack.has_mount(mount);
     if request.force {

@@ -21,7 +21,7 @@ impl Definition {
             }
             keep_data_safe(domain, edits);
             use_native_io(domain, edits);
-            for source in written_files(domain) {
+            for source in select(domain, "os/nvram/source").into_iter().filter(|it| it.has_attribute("file")) {
                 owner_labels(source).for_each(|label| edits.remove(label));
                 edits.append(source, KEEP_OWNER);
             }
@@ -30,6 +30,18 @@ impl Definition {
                 nvram.children().for_each(|child| edits.replace(child, ""));
                 edits.set_attribute(nvram, "type", "file");
                 edits.append(nvram, &format!("<source file='{path}'>{KEEP_OWNER}</source>"));
+            }
+            Ok(())
+        })
+    }
+
+    /// Keeps libvirt from changing the owner of the images. A plain `virsh blockcopy` then fails, because the copy inherits
+    /// that.
+    pub fn without_relabelling(&self) -> Result<Definition, Error> {
+        self.edit(|domain, edits| {
+            for source in written_files(domain) {
+                owner_labels(source).for_each(|label| edits.remove(label));
+                edits.append(source, KEEP_OWNER);
             }
             Ok(())
         })

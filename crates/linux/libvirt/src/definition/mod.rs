@@ -1,6 +1,7 @@
 //! The XML of a domain (libvirt's `docs/formatdomain.rst`). Nothing here does I/O.
 
 mod edits;
+mod images;
 mod launch;
 mod node_needs;
 mod pin;
@@ -9,6 +10,7 @@ mod storage_uses;
 
 use crate::{Error, Partition};
 use edits::Edits;
+pub use images::ImageRecord;
 use model::Guid;
 use roxmltree::{Document, Node};
 use std::path::Path;

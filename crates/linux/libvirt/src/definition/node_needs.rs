@@ -1,6 +1,8 @@
 //! Lists what a domain needs on every node, apart from the storage that the cluster fences.
 
-use super::{Definition, attribute, select, text, writable_disks};
+use super::{Definition, attribute, has, select, text, writable_disks};
+use roxmltree::Node;
+use std::net::IpAddr;
 
 impl Definition {
     /// Returns the paths of read-only media, firmware and kernels.
@@ -16,20 +18,35 @@ impl Definition {
         })
     }
 
-    /// Returns the names of the bridges that the domain's network cards are connected to.
-    pub fn bridges(&self) -> Vec<String> {
-        self.connections("bridge")
-    }
-
-    /// Returns the names of libvirt's virtual networks that the domain's network cards are connected to.
-    pub fn networks(&self) -> Vec<String> {
-        self.connections("network")
-    }
-
-    fn connections(&self, kind: &str) -> Vec<String> {
+    /// Returns the kind and the name of everything else that a node has to have.
+    pub fn node_needs(&self) -> Vec<(&'static str, String)> {
         self.read(|domain| {
-            let cards = select(domain, "devices/interface").into_iter().filter(|it| it.attribute("type") == Some(kind));
-            cards.filter_map(|card| attribute(card, "source", kind)).map(str::to_owned).collect()
+            let mut needs = Vec::new();
+            for card in select(domain, "devices/interface") {
+                needs.push(match card.attribute("type") {
+                    Some("bridge") => ("bridge", attribute(card, "source", "bridge")),
+                    Some("network") => ("network", attribute(card, "source", "network")),
+                    kind => ("interface", attribute(card, "source", "dev").filter(|_| kind == Some("direct"))),
+                });
+                needs.push(("filter", attribute(card, "filterref", "filter")));
+            }
+            for console in select(domain, "devices/graphics") {
+                let is_of_one_node =
+                    |text: &&str| text.parse::<IpAddr>().is_ok_and(|it| !it.is_unspecified() && !it.is_loopback());
+                needs.push((
+                    "address",
+                    console.attribute("listen").or(attribute(console, "listen", "address")).filter(is_of_one_node),
+                ));
+            }
+            for part in select(domain, "devices").iter().flat_map(Node::descendants) {
+                match part.tag_name().name() {
+                    "secret" => needs.push(("secret", part.attribute("uuid").or(part.attribute("usage")))),
+                    "encryption" => needs.push(("secret", part.attribute("secret"))),
+                    _ => {}
+                }
+            }
+            needs.push(("pool", has(domain, "memoryBacking/hugepages").then_some("of huge pages")));
+            needs.into_iter().filter_map(|(kind, name)| Some((kind, name?.to_owned()))).collect()
         })
     }
 }

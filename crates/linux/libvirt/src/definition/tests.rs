@@ -113,6 +113,7 @@ fn machine_type_and_processor_are_fixed() {
 fn launch_sets_partition_cache_owner_and_tpm() {
     let top = "<resource><partition>/machine</partition></resource><os><nvram template='/t'>/srv/vars</nvram></os>";
     let stored = domain(top, &format!("{DISK}<disk><source file='/b'/></disk><tpm><backend type='emulator'/></tpm>"));
+    let stored = stored.without_relabelling().unwrap();
     let launched = stored.for_launch(&partition(1)).unwrap();
     for part in [
         "<driver type='qcow2' cache='none'/><source file='/srv/a&amp;b'><seclabel model='dac' relabel='no'/></source>",
@@ -137,7 +138,13 @@ fn block_device_gets_native_io_unless_it_names_another() {
 
 #[test]
 fn xml_of_a_running_domain_can_be_stored() {
-    let stored = domain("", DISK).for_launch(&partition(1)).unwrap().pinned(CAPABILITIES).unwrap();
+    let stored = domain("", DISK)
+        .without_relabelling()
+        .unwrap()
+        .for_launch(&partition(1))
+        .unwrap()
+        .pinned(CAPABILITIES)
+        .unwrap();
     assert!(!stored.xml().contains("resource") && !stored.xml().contains("seclabel"), "{}", stored.xml());
 }
 
@@ -164,11 +171,37 @@ fn media_and_networks_are_needed_on_every_node() {
         <interface type='bridge'><source bridge='br0'/></interface>";
     let defined = domain("<os><loader>/code.fd</loader></os>", &format!("{DISK}{devices}"));
     assert_eq!(defined.read_only_files(), ["/a.iso", "/code.fd"]);
-    assert_eq!([defined.bridges(), defined.networks()], [["br0"], ["default"]]);
+    let needs = |it: Definition| Vec::from_iter(it.node_needs().iter().map(|(kind, name)| format!("{kind} {name}")));
+    assert_eq!(needs(defined), ["network default", "bridge br0"]);
+    let devices = "<interface type='direct'><source dev='eth1'/><filterref filter='web'/></interface>
+        <graphics listen='10.0.0.1'/><graphics listen='::'/><disk><encryption><secret uuid='ab'/></encryption></disk>";
+    let special = domain("<memoryBacking><hugepages/></memoryBacking>", devices);
+    assert_eq!(needs(special), ["interface eth1", "filter web", "address 10.0.0.1", "secret ab", "pool of huge pages"]);
 }
 
 #[test]
 fn reference_to_a_secret_is_not_a_password() {
     assert!(domain("", "<graphics passwd='x'/>").has_password());
     assert!(!domain("", "<graphics passwd='${secret:vnc}'/>").has_password());
+}
+
+#[test]
+fn any_earlier_image_leads_to_the_current_one() {
+    let with =
+        |path: &str| domain("", &format!("<disk><source file='{path}'/><backingStore/><target dev='vda'/></disk>"));
+    let mut record = ImageRecord::default();
+    let mut starts_with = |stored: &str, live: &str, typed: &str| {
+        record.follow(&with(stored), &with(live), |path| Some(path.replace("mpatha", "wwn-1")));
+        with(typed).with_images(&ImageRecord::parse(&record.to_items())).unwrap().written_disks().concat()
+    };
+    assert_eq!(starts_with("/base", "/top", "/base"), "/top");
+    assert_eq!(starts_with("/top", "/top", "/base"), "/top", "the XML is reverted");
+    assert_eq!(starts_with("/top", "/base", "/top"), "/base", "the overlay is committed");
+    for night in 0..100 {
+        assert_eq!(starts_with("/base", &format!("/{night}"), "/base"), format!("/{night}"));
+    }
+    assert_eq!(starts_with("/other", "/99", "/other"), "/other", "a change that waits for a restart");
+    assert_eq!(starts_with("/other", "/other", "/base"), "/base");
+    assert_eq!(starts_with("/mpatha", "/mpatha", "/mpatha"), "/wwn-1");
+    assert_eq!(starts_with("/mpatha", "/wwn-1", "/mpatha"), "/wwn-1");
 }

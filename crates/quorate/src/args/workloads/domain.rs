@@ -18,6 +18,9 @@ pub(crate) enum DomainCommand {
         resource: String,
         /// File with the XML, or - for standard input
         file: PathBuf,
+        /// Use exactly these images, even if a snapshot or block copy has replaced them; the domain must not be online
+        #[arg(long)]
+        reset_images: bool,
     },
     /// Define an offline domain in the libvirt of this node, and remove it from the cluster
     Release {

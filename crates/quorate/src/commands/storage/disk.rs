@@ -147,7 +147,8 @@ fn check_usable(disk: &Disk, new: &NewDisk) -> Result<(), Failure> {
         return Err(refuse(Win32Code::ERROR_NOT_SUPPORTED, format!("The disk cannot be clustered: {obstacle}")));
     }
     if disk.takes_reservations == Some(false) && !new.without_reservations {
-        let message = "The disk does not support reservations, so an unresponsive node could keep writing to it; with \
+        let message = "The disk does not support reservations that survive a loss of power (APTPL), so an \
+         unresponsive node could keep writing to it; with \
          --without-reservations, its group waits for such a node";
         return Err(refuse(Win32Code::ERROR_NOT_SUPPORTED, message.to_owned()));
     }

@@ -140,9 +140,12 @@ fn vm_survives_cancelled_or_refused_migration() {
     wait_until("the move is given up", DEADLINE, || vm.events().contains("was abandoned").then_some(()));
     assert_eq!(vm.wait_for_progress().pid, initial.pid);
     assert!(gaps_ms(&vm.ticks()).is_empty());
-    // If the target cannot accept a live migration, the guest is restarted there.
+    // If the target cannot accept a live migration, the guest is restarted there only on request.
     std::fs::write(vm.file("refuse"), "").unwrap();
-    assert_eq!(vm.dev.json(&["group", "move", "Mail", "n3"])["owner"], "n3");
+    let refusal = vm.dev.refused(&["group", "move", "Mail", "n3"]).to_string();
+    assert!(refusal.contains("it has no place here"), "{refusal}");
+    assert_eq!(vm.wait_for_progress().pid, initial.pid);
+    assert_eq!(vm.dev.json(&["group", "move", "Mail", "n3", "--parameter", "Virtual Machine=2"])["owner"], "n3");
     wait_until("it starts afresh", DEADLINE, || vm.ticks().last().filter(|now| now.pid != initial.pid).copied());
     let events = vm.events();
     assert!(events.contains("cannot be live-migrated to n3") && events.contains("it has no place here"), "{events}");

@@ -44,6 +44,8 @@ pub struct Layers {
     pub known_disks: Vec<String>,
     /// The logical volumes to activate without mounting them.
     pub logical_volumes: Vec<String>,
+    /// The volume that a mount point without a name has had last time.
+    pub last_volume: String,
     pub passphrase: String,
 }
 
@@ -97,6 +99,15 @@ pub trait Disks {
 
     /// Returns true if the device is the disk with this id, one of its partitions, or a logical volume on it.
     fn has_device(&self, id: &str, device: &str) -> bool;
+
+    /// Returns the size of the block device at this path, as far as the kernel knows.
+    fn size_of(&self, path: &str) -> Option<u64>;
+
+    /// Has the kernel read the size of a disk that another node owns.
+    fn rescan<'a>(&'a self, context: &'a Context, id: &'a str) -> Call<'a, Result<(), Failure>>;
+
+    /// Lets the owners of these files on shared volumes keep their access when the files are given to somebody else.
+    fn keep_access<'a>(&'a self, context: &'a Context, files: Vec<String>) -> Call<'a, Result<(), Failure>>;
 
     /// Gains exclusive write access to the disk and mounts its file systems. Returns a description of the mounts for
     /// the user.

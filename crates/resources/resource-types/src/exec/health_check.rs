@@ -1,6 +1,7 @@
 //! The HealthCheck property: `http://127.0.0.1:8080/health`, `tcp://127.0.0.1:5432`, or a command line. Also decides
 //! when a started process is up: once it has run for StartupTime and passes its check.
 
+use crate::Stopwatch;
 use crate::config_error::ConfigError;
 use crate::context::Context;
 use crate::context::probe::{ProbeError, ProbeTarget, QmpError};
@@ -12,6 +13,8 @@ use model::Value;
 use model::property::{self, Property};
 use resource_schema::Start;
 use resource_schema::health_properties::{HEALTH_CHECK, HEALTH_CHECK_TIMEOUT, STARTUP_TIME};
+use resource_schema::types::virtual_machine::HEALTH_CHECK_GRACE;
+use std::cell::RefCell;
 use std::time::Duration;
 
 /// Bounds of the backoff between checks during startup.
@@ -45,6 +48,8 @@ pub(crate) struct Health {
     check: Option<HealthCheck>,
     timeout: Duration,
     startup: Duration,
+    grace: Duration,
+    failing_since: RefCell<Option<Stopwatch>>,
 }
 
 impl Health {
@@ -57,6 +62,8 @@ impl Health {
             check: parse(start.text(HEALTH_CHECK.name))?,
             timeout: Duration::from_millis(ms(&HEALTH_CHECK_TIMEOUT)),
             startup: Duration::from_millis(ms(&STARTUP_TIME)),
+            grace: Duration::from_millis(ms(&HEALTH_CHECK_GRACE)),
+            failing_since: RefCell::default(),
         })
     }
 
@@ -75,6 +82,22 @@ impl Health {
             Some(HealthCheck::Probe(target)) => Ok(context.probes().probe(target, self.timeout).await?),
             Some(HealthCheck::Command(line)) => run(line, self.timeout).await,
         }
+    }
+
+    /// Ignores the failed checks of a virtual machine for as long as a reboot may take.
+    pub(crate) fn after_grace(&self, context: &Context, result: Result<(), CheckError>) -> Result<(), CheckError> {
+        let since = self.failing_since.take();
+        let Err(why) = result else { return Ok(()) };
+        let since = since.unwrap_or_else(|| {
+            context.log(
+                Stream::Host,
+                &format!("its health check has to pass again within {} s: {why}", self.grace.as_secs()),
+            );
+            Stopwatch::start()
+        });
+        let is_over = since.elapsed() >= self.grace;
+        self.failing_since.replace(Some(since));
+        if is_over { Err(why) } else { Ok(()) }
     }
 
     /// Waits until the process is up. Returns its exit as the error if it exits first.

@@ -79,7 +79,10 @@ impl LibvirtDomain {
         if self.definition().partition() != Some(partition(context)) {
             return Err(failed("the domain was addressed to an earlier incarnation of this node"));
         }
-        preparation::check_storage(context, self.definition()).await?;
+        for id in context.start.list(resource_schema::GROUP_DISKS) {
+            context.disks().rescan(context, id).await?;
+        }
+        preparation::prepare_storage(context, self.definition()).await?;
         preparation::remove_earlier_domain(context, self.definition(), false).await?;
         self.hold_partition(context).await?;
         self.is_incoming = true;
@@ -87,9 +90,12 @@ impl LibvirtDomain {
     }
 
     async fn create_paused(&mut self, context: &Context) -> Result<(), Failure> {
-        let launched = self.definition().for_launch(&partition(context))?;
+        let mut launched = self.definition().for_launch(&partition(context))?;
         preparation::remove_earlier_domain(context, &launched, true).await?;
-        preparation::prepare_storage(context, &launched).await?;
+        // Below that level the cluster would not follow a copy.
+        if !preparation::prepare_storage(context, &launched).await? || !follows_images(context) {
+            launched = launched.without_relabelling()?;
+        }
         self.hold_partition(context).await?;
         context.progress();
         let virsh = virsh(context, context.start.call_timeout());
@@ -109,6 +115,7 @@ impl LibvirtDomain {
         if !has_arrived {
             self.create_paused(context).await?;
         }
+        self.observer = Observer::new(context, self.definition());
         self.cgroups.iter().for_each(|cgroup| cgroup.mark_complete());
         virsh(context, context.start.call_timeout()).resume(self.definition().uuid()).await?;
         // A machine that was running a moment ago is left to the regular checks.
@@ -201,6 +208,10 @@ impl LibvirtDomain {
             }
         }
     }
+}
+
+fn follows_images(context: &Context) -> bool {
+    context.start.level >= model::Feature::StorageInUse.since().level.into()
 }
 
 fn partition(context: &Context) -> Partition {

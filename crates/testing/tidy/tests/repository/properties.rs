@@ -80,10 +80,13 @@ fn property_is_used_or_says_that_it_has_no_effect() {
     };
     let sources = tidy::rust_sources().into_iter().map(|path| tidy::read(&path));
     let source = String::from_iter(sources.filter(|(file, _)| is_user(file)).map(|(_, text)| text));
-    // The tables of the resource types are among the sources, and a row is no use.
+    // The tables of the resource types are among the sources, and a row is no use, unless it is a named constant.
     let rows = ["dword(", "qword(", "text(", "list(", "binary(", "file_time("];
-    let is_row =
-        |before: &str| rows.iter().any(|row| before.trim_end().strip_suffix(row).is_some_and(|it| it.ends_with("  ")));
+    let is_row = |before: &str| {
+        rows.iter().any(|row| {
+            before.trim_end().strip_suffix(row).is_some_and(|it| it.ends_with("  ") && !it.trim_end().ends_with('='))
+        })
+    };
     let is_used = |name: &str| source.match_indices(&format!("\"{name}\"")).any(|(at, _)| !is_row(&source[..at]));
     let constants = ["EnableSharedVolumes"];
     let effective = every_table().flat_map(|(_, table)| table).filter(|row| row.has_effect());

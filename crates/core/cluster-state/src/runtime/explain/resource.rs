@@ -167,7 +167,9 @@ impl State {
             let state = self.resource(*id).state;
             state == ResourceState::Online || state.is_pending()
         };
-        let sets = self.config.resource(id).dependencies.sets();
+        let config = self.config.resource(id);
+        let derived = self.with_derived_dependencies(config.group, |_| true);
+        let sets = derived.get(&id).unwrap_or(&config.dependencies).sets();
         sets.iter().find(|set| !set.iter().any(serves))?.first().copied()
     }
 

@@ -7,11 +7,14 @@
 use super::super::{Hold, MoveCause, Recovery};
 use crate::apply::Apply;
 use crate::outcome::{Level, Reply};
-use crate::runtime::events::{name_of_node, name_of_resource};
+use crate::runtime::events::{name_of_group, name_of_node, name_of_resource};
+use crate::runtime::placement::Unsuitable;
 use crate::state::State;
 use model::{
-    Attempt, Epoch, GroupId, Incarnation, Message, NodeId, Refused, ResourceId, ResourceState, Value, Version, message,
+    Attempt, Epoch, Feature, GroupId, Incarnation, Message, NodeId, Refused, ResourceId, ResourceState, Value, Version,
+    Win32Code, message,
 };
+use resource_schema::types::libvirt_domain::DOMAIN_XML;
 use resource_schema::types::physical_disk::{LOGICAL_VOLUMES, LUKS_PASSPHRASE, MOUNT_POINTS};
 use resource_schema::types::virtual_machine::prevents_live_migration;
 use resource_schema::{PHYSICAL_DISK, ResourceClass, Start};
@@ -66,8 +69,8 @@ impl Apply<'_> {
         }
     }
 
-    /// Handles the end of the memory copy. If the copy failed, the machine is shut down and started on the target. If
-    /// the target can no longer accept the group, the move is abandoned.
+    /// Handles the end of the memory copy. If the target can no longer accept the group, the move is abandoned. So it is
+    /// if the copy failed, unless the machine has to leave.
     pub(crate) fn memory_copied(
         &mut self,
         node: NodeId,
@@ -95,13 +98,29 @@ impl Apply<'_> {
         }
         self.state.runtime.migrations.remove(&resource);
         let (name, to) = (name_of_resource(self.state, resource), name_of_node(self.state, migration.to));
-        let text = message!(MachineIsShutDownToMove {
-            resource: name,
-            to,
-            why: Message::from_text(problem).without_full_stop()
-        });
+        let why = Message::from_text(problem).without_full_stop();
+        if let Some(moving) = moving.filter(|moving| self.state.may_stay(resource, moving.why)) {
+            self.keep_machine(group, moving.why, message!(MigrationFailed { resource: name, to, why }));
+            return Ok(Reply::Done);
+        }
+        let text = message!(MachineIsShutDownToMove { resource: name, to, why });
         self.record_resource(Level::Warning, resource, "policies 31.3", text, Vec::new());
         Ok(Reply::Done)
+    }
+
+    /// Ends the move of a machine whose migration has failed, so that its cause does not start it again (policies 31.8).
+    fn keep_machine(&mut self, group: GroupId, cause: MoveCause, obstacle: Message) {
+        let (owner, weight) = (self.state.group(group).owner, self.state.owner_health(group).weight);
+        self.change_group(group, |group| (group.moving, group.tolerated_weight) = (None, weight));
+        if cause.is_drain() && self.state.draining(owner).is_some() {
+            return self.drain_failed(group, Win32Code::ERROR_NODE_CANT_HOST_RESOURCE, obstacle, Vec::new());
+        }
+        if cause == MoveCause::Requested {
+            self.write_default_owner(group, owner);
+        }
+        let (name, owner) = (name_of_group(self.state, group), name_of_node(self.state, owner));
+        let text = message!(MoveWasGivenUp { group: name, owner, obstacle });
+        self.record_group(Level::Warning, group, "policies 31.8", text, Vec::new());
     }
 
     /// Records the source host's report that the machine is handed over and nothing of the attempt is left.
@@ -156,6 +175,36 @@ impl Apply<'_> {
 }
 
 impl State {
+    /// Returns whether a machine stays on its owner after a failed migration. One with a TPM is known to move only by a
+    /// restart.
+    fn may_stay(&self, machine: ResourceId, cause: MoveCause) -> bool {
+        let group = self.config.resource(machine).group;
+        self.supports(Feature::MigrationChecks)
+            && !self.is_about_to_stop(self.group(group).owner)
+            && (cause != MoveCause::Unhealthy || self.owner_health(group).is_fit())
+            && !self.private_sz(machine, DOMAIN_XML).is_some_and(|xml| xml.contains("</tpm>"))
+    }
+
+    /// Returns whether nodes report what they lack for this resource, along with their missing volumes.
+    pub fn has_reported_requirements(&self, resource: ResourceId) -> bool {
+        let known = self.config.resources.get(&resource).and_then(|it| resource_schema::find(&it.type_name));
+        self.supports(Feature::MigrationChecks) && known.is_some_and(|known| known.migrates)
+    }
+
+    /// Returns what a node lacks for a machine of the group that can keep running where it is (policies 31.9). A script
+    /// that the machine depends on may provide it.
+    pub(crate) fn missing_requirement(&self, group: GroupId, node: NodeId) -> Option<Unsuitable> {
+        let (machine, what) = self.missing_volumes(node).iter().find(|(id, _)| {
+            self.has_reported_requirements(**id)
+                && self.config.resource(**id).group == group
+                && self.resource(**id).state == ResourceState::Online
+                && self.with_providers(**id).iter().all(|it| it == *id || self.config.resource(*it).is_infrastructure())
+        })?;
+        let (owner, resource) = (self.group(group).owner, self.config.resource(*machine).name.clone());
+        (node != owner && !self.is_about_to_stop(owner))
+            .then(|| Unsuitable::LacksRequirement { resource, what: what.clone() })
+    }
+
     /// Returns whether the resource can be live-migrated. It cannot if it depends on storage of its group that the
     /// target cannot open while the source owns it.
     fn can_migrate(&self, resource: ResourceId, why: MoveCause) -> bool {

@@ -259,6 +259,7 @@ pub(crate) fn suggest_for_obstacle(obstacle: &Unsuitable, node: &str) -> String 
         }
         Unsuitable::Affinity { rule, .. } => affinity_command("show", rule),
         Unsuitable::Companion { .. } => "quorate affinity list".into(),
+        Unsuitable::LacksRequirement { .. } => "quorate validate".into(),
         Unsuitable::LacksCapacity { .. } => node_command("properties", node),
     }
 }

@@ -141,7 +141,15 @@ impl Apply<'_> {
                 self.record_unfit_target(group, to);
                 self.start_move(group, to, MoveCause::Drained, MoveFlags::NONE);
             }
-            (_, None) if stays_on_error => {
+            (_, None)
+                if stays_on_error
+                    || self
+                        .state
+                        .config
+                        .nodes
+                        .keys()
+                        .any(|node| self.state.missing_requirement(group, *node).is_some()) =>
+            {
                 let code = Win32Code::ERROR_HOST_NODE_NOT_AVAILABLE;
                 self.drain_failed(group, code, message!(NoOtherNodeCanRunIt), choice.refused);
             }
@@ -170,7 +178,13 @@ impl Apply<'_> {
     }
 
     /// Records that the drain cannot move the group, which stays on its owner.
-    fn drain_failed(&mut self, group: GroupId, code: Win32Code, because: Message, refused: Vec<(NodeId, Message)>) {
+    pub(crate) fn drain_failed(
+        &mut self,
+        group: GroupId,
+        code: Win32Code,
+        because: Message,
+        refused: Vec<(NodeId, Message)>,
+    ) {
         let owner = self.state.group(group).owner;
         self.change_group(group, |group| group.drain_error = Some(code.number()));
         self.drains.insert(owner);

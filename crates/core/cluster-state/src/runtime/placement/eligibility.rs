@@ -44,6 +44,11 @@ pub enum Unsuitable {
         free: u64,
         needed: u64,
     },
+    /// The node lacks a file, a bridge or the like of a running virtual machine.
+    LacksRequirement {
+        resource: String,
+        what: String,
+    },
     /// The named group must move with this one and cannot run on the node.
     Companion {
         group: String,
@@ -70,6 +75,7 @@ impl Unsuitable {
             Unsuitable::LacksCapacity { of, unit, free, needed } => {
                 message!(LacksCapacity { free, unit, of, needed })
             }
+            Unsuitable::LacksRequirement { resource, what } => message!(LacksRequirement { what, resource }),
             Unsuitable::Companion { group, why } => {
                 message!(CompanionHasToCome { why: why.describe(), group })
             }
@@ -91,6 +97,7 @@ impl Unsuitable {
             | Unsuitable::AntiAffinity { .. }
             | Unsuitable::Affinity { .. }
             | Unsuitable::Unhealthy(_)
+            | Unsuitable::LacksRequirement { .. }
             | Unsuitable::LacksCapacity { .. } => true,
         }
     }
@@ -108,6 +115,7 @@ impl Unsuitable {
             | Unsuitable::Forbidden(_)
             | Unsuitable::Unhealthy(_)
             | Unsuitable::NotNodeOfCopy(_)
+            | Unsuitable::LacksRequirement { .. }
             | Unsuitable::LacksCapacity { .. } => Win32Code::ERROR_NODE_CANT_HOST_RESOURCE,
         }
     }
@@ -123,6 +131,7 @@ impl Unsuitable {
             Unsuitable::AntiAffinity { .. } => "policies 9.25",
             Unsuitable::Affinity { .. } | Unsuitable::Companion { .. } => "policies 9.36",
             Unsuitable::LacksCapacity { .. } => "policies 9.22",
+            Unsuitable::LacksRequirement { .. } => "policies 31.9",
         }
     }
 }

@@ -196,12 +196,15 @@ impl State {
     /// Returns what prevents starting the group on the node or moving it there, regardless of candidate order; `None`
     /// if nothing does.
     pub fn obstacle(&self, group: GroupId, node: NodeId, ignore_rules: bool) -> Option<Unsuitable> {
-        self.unsuitable(group, node).or_else(|| self.colocation_conflict(group, node, ignore_rules))
+        self.unsuitable(group, node)
+            .or_else(|| self.missing_requirement(group, node))
+            .or_else(|| self.colocation_conflict(group, node, ignore_rules))
     }
 
     fn obstacle_at(&self, group: GroupId, entry: &RosterEntry, ignore_rules: bool) -> Option<Unsuitable> {
         let of_node = eligibility::state_obstacle(entry.state, entry.stopping)
-            .or_else(|| self.not_possible_owner(group, entry.node));
+            .or_else(|| self.not_possible_owner(group, entry.node))
+            .or_else(|| self.missing_requirement(group, entry.node));
         of_node.or_else(|| self.colocation_conflict(group, entry.node, ignore_rules))
     }
 }

@@ -9,6 +9,7 @@ use crate::runtime::events::{name_of_node, name_of_resource};
 use crate::state::State;
 use model::release::STOP_FAILED;
 use model::{Feature, Incarnation, Message, NodeId, Refused, ResourceId, ResourceState, Version, message};
+use resource_schema::storage_in_use::KEEP_STATUS;
 
 impl Apply<'_> {
     /// Applies a description. Ignores one from another incarnation or attempt.
@@ -22,6 +23,10 @@ impl Apply<'_> {
             return Ok(Reply::Done);
         }
         let id = description.resource;
+        if description.code == KEEP_STATUS && self.state.supports(Feature::StorageInUse) {
+            self.write_read_only_properties(id, &description.properties);
+            return Ok(Reply::Done);
+        }
         if !matches!(self.state.resource(id).state, ResourceState::Online | ResourceState::OnlinePending) {
             if self.state.version() >= Version::THIRD {
                 self.write_read_only_properties(id, &description.properties);

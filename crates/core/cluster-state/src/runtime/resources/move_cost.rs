@@ -74,7 +74,7 @@ impl State {
 
 impl ResourceConfig {
     /// Returns whether the resource is an address, a name or a disk, which only support an application.
-    pub(super) fn is_infrastructure(&self) -> bool {
+    pub(crate) fn is_infrastructure(&self) -> bool {
         self.is_stateless()
             || resource_schema::find(&self.type_name).is_some_and(|it| it.class == ResourceClass::Storage)
     }

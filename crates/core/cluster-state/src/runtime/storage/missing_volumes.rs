@@ -1,4 +1,5 @@
 //! Tracks the shared volumes that are unavailable on an active node (policies 17.6). Requires functional level 2.
+//! The same report names what the node lacks for virtual machines (policies 31.9).
 
 use crate::apply::Apply;
 use crate::outcome::{Level, Reply};
@@ -18,7 +19,9 @@ impl Apply<'_> {
         if self.state.active_incarnation(node) != Some(incarnation) {
             return Ok(Reply::Done);
         }
-        let shared = missing.iter().filter(|(id, _)| self.state.is_shared_volume(*id));
+        let shared = missing
+            .iter()
+            .filter(|(id, _)| self.state.is_shared_volume(*id) || self.state.has_reported_requirements(*id));
         let missing: BTreeMap<ResourceId, String> = shared.cloned().collect();
         let before = self.state.missing_volumes(node).clone();
         if before == missing {
@@ -26,6 +29,9 @@ impl Apply<'_> {
         }
         self.change_volumes(|apply| apply.change_node(node, |runtime| runtime.missing_volumes = missing.clone()));
         let touched: BTreeSet<ResourceId> = before.keys().chain(missing.keys()).copied().collect();
+        if touched.iter().any(|id| self.state.has_reported_requirements(*id)) {
+            self.obstacles_changed = true;
+        }
         for disk in touched {
             // Skip a disk that is no longer a shared volume.
             if before.get(&disk) != missing.get(&disk) && self.state.is_shared_volume(disk) {

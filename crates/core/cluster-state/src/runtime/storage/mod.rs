@@ -2,4 +2,5 @@
 
 pub(crate) mod checkpoints;
 pub(crate) mod missing_volumes;
+mod mount_order;
 pub(crate) mod shared_volumes;

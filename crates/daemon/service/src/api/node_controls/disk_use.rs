@@ -2,7 +2,7 @@
 
 use super::Answer;
 use crate::cluster_disks;
-use block_device::{DiskOperation, Machine, Stack, mount_users};
+use block_device::{DiskOperation, Machine, Stack, holders, mount_users};
 use cluster_state::State;
 use model::{ResourceId, Win32Code};
 use resource_host::{Origin, held_disks, origin_of};
@@ -14,7 +14,7 @@ use tokio::task::spawn_blocking;
 
 const PROBE_TIMEOUT: Duration = Duration::from_secs(2);
 
-/// Names the processes that use the disk, and that would go on running if its group were stopped.
+/// Names what uses the disk, and would go on doing so if its group were stopped.
 pub(super) async fn users(state: &State, disk: ResourceId) -> Answer {
     let ids = state.disk_ids(disk);
     let group = state.config().resources[&disk].group;
@@ -28,8 +28,13 @@ pub(super) async fn users(state: &State, disk: ResourceId) -> Answer {
     };
     let find = move || {
         let machine = Machine::default();
-        let users = mount_users::on_stack(&Stack::on_disks(&machine, &cluster_disks::devices(&machine, &ids)));
-        mount_users::describe(&users.into_iter().filter(is_foreign).collect::<Vec<_>>()).into_bytes()
+        let stack = Stack::on_disks(&machine, &cluster_disks::devices(&machine, &ids));
+        let pids = Vec::from_iter(
+            mount_users::on_stack(&stack).into_iter().chain(holders::readers(&stack)).filter(is_foreign),
+        );
+        let mut users = if knows_all { holders::in_kernel(&machine, &stack) } else { Vec::new() };
+        users.extend((!pids.is_empty()).then(|| mount_users::describe(&pids)));
+        users.join(", ").into_bytes()
     };
     spawn_blocking(find).await.map_err(|_| Win32Code::ERROR_NOT_READY)
 }

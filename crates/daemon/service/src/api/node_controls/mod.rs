@@ -13,8 +13,9 @@ use cluster_state::State;
 use model::{ResourceId, Win32Code, disk_controls};
 use proto::client::{ControlResourceReply, ControlResourceRequest};
 use resource_schema::control_codes as code;
+use resource_schema::types::libvirt_domain::LIBVIRT_DOMAIN;
 use resource_schema::types::{generic_application, generic_script, ip_address};
-use resource_schema::{CLOUD_WITNESS, DRBD, FILE_SHARE_WITNESS, PHYSICAL_DISK};
+use resource_schema::{CLOUD_WITNESS, DRBD, FILE_SHARE_WITNESS, PHYSICAL_DISK, VIRTUAL_MACHINE};
 
 /// The output of a control code, or why there is none.
 type Answer = Result<Vec<u8>, Win32Code>;
@@ -26,6 +27,8 @@ pub(super) enum Handler {
     DiskUsers(ResourceId),
     DiskIsReleased,
     DiskIsReachable,
+    MachineNeeds,
+    ResetImages(ResourceId),
     ReleaseLease(ResourceId),
     File,
     Directory,
@@ -49,6 +52,7 @@ pub(super) fn handler(state: &State, request: &ControlResourceRequest) -> Option
         return match (resource_schema::find(&state.config().resources[&id].type_name)?.name, request.code) {
             (PHYSICAL_DISK, code) if disks::RESOURCE_CODES.contains(&code) => Some(Handler::Disk(id)),
             (PHYSICAL_DISK | DRBD, disk_controls::GET_USERS) => Some(Handler::DiskUsers(id)),
+            (LIBVIRT_DOMAIN, disk_controls::RESET_IMAGES) => Some(Handler::ResetImages(id)),
             (ADDRESS, code::RELEASE_LEASE) => Some(Handler::ReleaseLease(id)),
             _ => None,
         };
@@ -57,6 +61,7 @@ pub(super) fn handler(state: &State, request: &ControlResourceRequest) -> Option
         (PHYSICAL_DISK, code) if disks::TYPE_CODES.contains(&code) => Some(Handler::AllDisks),
         (PHYSICAL_DISK, disk_controls::IS_RELEASED) => Some(Handler::DiskIsReleased),
         (PHYSICAL_DISK, disk_controls::IS_REACHABLE) => Some(Handler::DiskIsReachable),
+        (VIRTUAL_MACHINE, disk_controls::CHECK_MACHINE_NEEDS) => Some(Handler::MachineNeeds),
         (APPLICATION | SCRIPT, code::VALIDATE_PATH) => Some(Handler::File),
         (APPLICATION, code::GET_UPDATE_OUTPUT) => Some(Handler::UpdateOutput),
         (APPLICATION, code::GET_SERVICE_LOG) => Some(Handler::ServiceLog),
@@ -82,6 +87,13 @@ impl Handler {
             Handler::DiskUsers(id) => disk_use::users(state, id).await,
             Handler::DiskIsReleased => disk_use::is_released(&api.settings.state_dir, input),
             Handler::DiskIsReachable => disk_use::is_reachable(input).await,
+            Handler::MachineNeeds => {
+                crate::validate::machine_needs::check(api).await;
+                Ok(Vec::new())
+            }
+            Handler::ResetImages(id) => {
+                crate::storage_in_use::reset(api, id).await.then(Vec::new).ok_or(Win32Code::ERROR_RESOURCE_ONLINE)
+            }
             Handler::ReleaseLease(id) => dhcp::release_lease(api, state, id).await,
             Handler::Usage(id) => usage(api, id).await,
             Handler::ServiceLog => crate::system::logging::recent_lines().await.ok_or(Win32Code::ERROR_NOT_READY),

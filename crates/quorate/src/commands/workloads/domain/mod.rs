@@ -12,8 +12,11 @@ use crate::outcome::Outcome;
 use crate::shell;
 use crate::view::{DecodedProperty, DomainView};
 use client::{Object, PropertyScope, Reply, ResourceView};
-use libvirt::{ChildProcesses, Definition, Virsh, tpm};
+use libvirt::{ChildProcesses, Definition, ImageRecord, Virsh, tpm};
+use model::disk_controls::RESET_IMAGES;
 use model::{ResourceState, Value, Win32Code};
+use proto::client::ControlResourceRequest;
+use resource_schema::storage_in_use::STORAGE_IN_USE;
 use resource_schema::types::libvirt_domain::{DOMAIN_XML, LIBVIRT_DOMAIN, TPM_STATE};
 use std::path::{Path, PathBuf};
 use std::time::Duration;
@@ -27,10 +30,12 @@ pub(crate) async fn run(session: &Session<'_>, command: DomainCommand) -> Result
     match command {
         DomainCommand::Show { resource } => {
             let resource = find(session, &resource).await?;
-            let view = DomainView { xml: property(session, &resource.id, DOMAIN_XML).await?, resource: resource.name };
+            let view = DomainView { xml: current_xml(session, &resource).await?, resource: resource.name };
             Ok(Outcome::new(view, |view, _| view.xml.clone()))
         }
-        DomainCommand::Set { resource, file } => set(session, &find(session, &resource).await?, &file).await,
+        DomainCommand::Set { resource, file, reset_images } => {
+            set(session, &find(session, &resource).await?, &file, reset_images).await
+        }
         DomainCommand::Release { resource } => release(session, &find(session, &resource).await?).await,
     }
 }
@@ -55,7 +60,34 @@ async fn list(session: &Session<'_>, resource: &str, name: &str) -> Result<Vec<S
     Ok(found.and_then(|found| found.value).map(|value| value.texts().to_vec()).unwrap_or_default())
 }
 
-async fn set(session: &Session<'_>, resource: &ResourceView, file: &Path) -> Result<Outcome, Failure> {
+async fn images(session: &Session<'_>, resource: &ResourceView) -> Result<ImageRecord, Failure> {
+    Ok(ImageRecord::parse(&list(session, &resource.id, STORAGE_IN_USE.name).await?))
+}
+
+/// Returns the XML with which the domain would start.
+async fn current_xml(session: &Session<'_>, resource: &ResourceView) -> Result<String, Failure> {
+    let (stored, record) = (property(session, &resource.id, DOMAIN_XML).await?, images(session, resource).await?);
+    Ok(Definition::parse(&stored).and_then(|it| it.with_images(&record)).map_or(stored, |it| it.xml().into()))
+}
+
+fn not_offline(resource: &ResourceView) -> Failure {
+    let message = format!("Resource {} is {}, and has to be offline", resource.name, resource.state);
+    Failure::refused(Win32Code::ERROR_RESOURCE_ONLINE, message).next(shell::quorate(&[
+        "resource",
+        "offline",
+        &resource.name,
+    ]))
+}
+
+async fn set(
+    session: &Session<'_>,
+    resource: &ResourceView,
+    file: &Path,
+    resets_images: bool,
+) -> Result<Outcome, Failure> {
+    if resets_images && resource.state() == ResourceState::Online {
+        return Err(not_offline(resource));
+    }
     let show = shell::quorate(&["domain", "show", &resource.name]);
     let refused = |error| refusal(&format!("The XML of {} is not changed", resource.name), &error).next(&show);
     let new = Definition::parse(&text_file::read(file)?).map_err(refused)?;
@@ -66,25 +98,45 @@ async fn set(session: &Session<'_>, resource: &ResourceView, file: &Path) -> Res
         let why = format!("the domain has to keep its name {} and its UUID {}", old.name(), old.uuid());
         return Err(refused(libvirt::Error::Unusable(why)));
     }
-    let new = VIRSH.pin(&new).await.map_err(refused)?;
+    let record = if resets_images { ImageRecord::default() } else { images(session, resource).await? };
+    let current = new.with_images(&record).map_err(refused)?;
+    if (current.written_disks(), current.read_only_files()) != (new.written_disks(), new.read_only_files()) {
+        session.output.warn(
+            "the XML names images that have been replaced, so the current ones are used; --reset-images goes back",
+        );
+    }
+    let new = VIRSH.pin(&current).await.map_err(refused)?;
     disks::check_change(session, resource, &new, &refused).await?;
     VIRSH.check(&new, &scratch_file()).await.map_err(refused)?;
     warn_of_password(session, &new);
     let (object, value) = (Object::Resource(&resource.id), Some(Value::Sz(new.xml().to_owned())));
     let change = session.client.set_property(object, PropertyScope::Private, DOMAIN_XML, value);
-    session.apply_change(change, format!("Changed the XML of {}", resource.name)).await
+    let outcome = session.apply_change(change, format!("Changed the XML of {}", resource.name)).await?;
+    if resets_images && !session.describe_if_planning("The cluster forgets which images it has last used.".to_owned()) {
+        let request =
+            ControlResourceRequest { resource: resource.id.clone(), code: RESET_IMAGES, ..Default::default() };
+        let code = Win32Code(session.client.control_resource(request).await?.code);
+        if code != Win32Code::ERROR_SUCCESS {
+            let message = format!("The XML of {} is changed, but its owner has not reset its images", resource.name);
+            return Err(Failure::refused(code, message)
+                .next(shell::quorate(&["resource", "offline", &resource.name]))
+                .after_changes());
+        }
+    }
+    Ok(outcome)
 }
 
 async fn release(session: &Session<'_>, resource: &ResourceView) -> Result<Outcome, Failure> {
     let client = &session.client;
     let group = client.group(&resource.group_id).await?;
     if resource.state() != ResourceState::Offline {
-        let message = format!("Resource {} is {}, and has to be offline", resource.name, resource.state);
-        let next = shell::quorate(&["resource", "offline", &resource.name]);
-        return Err(Failure::refused(Win32Code::ERROR_RESOURCE_ONLINE, message).next(next));
+        return Err(not_offline(resource));
     }
     let refused = |error| refusal(&format!("{} stays in the cluster", resource.name), &error).next("virsh list --all");
-    let xml = property(session, &resource.id, DOMAIN_XML).await?;
+    if images(session, resource).await?.is_changing {
+        session.output.warn("it has ended during a snapshot or block job: check its images before you start it");
+    }
+    let xml = current_xml(session, resource).await?;
     let definition = Definition::parse(&xml).map_err(refused)?;
     tpm::link(&definition, property(session, &resource.id, TPM_STATE).await?.trim()).map_err(refused)?;
     // Define it first, so that the XML is somewhere at every moment.

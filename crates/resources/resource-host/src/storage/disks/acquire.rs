@@ -66,7 +66,7 @@ impl AttemptDisks {
         Ok(self.disks().iter().map(Disk::display_name).chain(locations).collect::<Vec<_>>().join(", "))
     }
 
-    fn find(&self, id: &str) -> Result<Disk, Failure> {
+    pub(super) fn find(&self, id: &str) -> Result<Disk, Failure> {
         self.machine.paths_to(id).into_iter().next().ok_or_else(|| {
             let message = match id.strip_prefix("drbd.") {
                 Some(resource) => format!("udev has no device /dev/drbd/by-res/{resource}: udevadm trigger"),
@@ -157,6 +157,7 @@ impl AttemptDisks {
                 volume: volume.selector.clone(),
                 is_raw: volume.directory.is_none(),
                 known_ids: layers.known_disks.clone(),
+                last_volume: layers.last_volume.clone(),
                 name_prefix: format!("quorate-{}-", context.node.id),
             };
             let activated =

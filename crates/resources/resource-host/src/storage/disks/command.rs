@@ -104,7 +104,8 @@ pub(super) fn to_failure(context: &Context, DiskError { kind, message }: DiskErr
         DiskErrorKind::Unsupported if context.start.dword(resource_schema::WITNESS_DISK, 0) == 0 => {
             let next = set("UseReservations=0");
             let message = format!(
-                "the disk does not support reservations, so an unresponsive node could keep writing to it. To use \
+                "the disk does not support reservations that survive a loss of power (APTPL), so an unresponsive node \
+                 could keep writing to it. To use \
                  it anyway, and have the group wait for such a node: `{next}`"
             );
             (Win32Code::ERROR_NOT_SUPPORTED, message)

@@ -8,6 +8,7 @@ use block_device::{Disk, DiskError, DiskErrorKind, DiskOperation, PathState, Sta
 use model::{Feature, Version, Win32Code};
 use resource_types::{Context, DiskSpec, Failure, Stopwatch, Stream};
 use std::cell::{Cell, RefCell};
+use std::collections::BTreeMap;
 use std::future::pending;
 use std::path::Path;
 use std::rc::Rc;
@@ -45,7 +46,7 @@ pub(super) struct Health {
     /// The latest sample of [`block_device::Machine::completed_while_busy`] for each disk.
     completed: RefCell<Vec<Option<u64>>>,
     /// The most paths that each disk has had. The kernel forgets a path that stays away.
-    path_counts: RefCell<Vec<usize>>,
+    path_counts: RefCell<BTreeMap<String, usize>>,
     warning: RefCell<Option<String>>,
 }
 
@@ -62,12 +63,13 @@ impl Health {
 
     fn record_paths(&self, disks: &[Disk], reports: &[PathReport]) {
         let mut counts = self.path_counts.borrow_mut();
-        counts.resize(disks.len(), 0);
-        let warnings = disks.iter().zip(reports).zip(counts.iter_mut()).filter_map(|((disk, report), count)| {
+        let warnings = disks.iter().zip(reports).filter_map(|(disk, report)| {
+            let count = counts.entry(disk.id.clone()).or_default();
             *count = (*count).max(report.working + report.lost.len());
             path_warning(&disk.display_name(), report, *count)
         });
-        let warnings: Vec<String> = warnings.collect();
+        let mut warnings = Vec::from_iter(warnings.chain(reports.iter().flat_map(|report| report.warnings.clone())));
+        warnings.dedup();
         self.warning.replace((!warnings.is_empty()).then(|| warnings.join("; ")));
     }
 }
@@ -93,7 +95,8 @@ impl AttemptDisks {
     }
 
     fn check_mounts(&self, spec: &DiskSpec) -> Result<(), DiskError> {
-        let mut disks = self.disks();
+        self.find_idle_disks(spec);
+        let mut disks = self.used_disks();
         for disk in &mut disks {
             let current = self.machine.find_by_name(&disk.name).filter(|_| self.machine.is_same_disk(disk));
             *disk = current.ok_or_else(|| unreachable("the disk is gone"))?;
@@ -116,14 +119,17 @@ impl AttemptDisks {
     }
 
     fn worst_state(&self) -> PathState {
-        self.held.borrow().disks.iter().map(|disk| self.machine.state_of(disk)).max().unwrap_or(PathState::Running)
+        self.used_disks().iter().map(|disk| self.machine.state_of(disk)).max().unwrap_or(PathState::Running)
     }
 
     pub(super) async fn check(&self, context: &Context, spec: &DiskSpec) -> Result<(), Failure> {
         let result = self.check_while_nobody_has_a_path(context, spec).await;
         self.health.has_failed.set(result.is_err());
         match result {
-            Ok(()) => self.recover().await,
+            Ok(()) => {
+                self.recover().await;
+                self.release_former_members(context, spec).await;
+            }
             Err(error) if error.kind == DiskErrorKind::Unreachable => {
                 return Err(to_failure(context, self.lose(context, error).await));
             }
@@ -171,9 +177,10 @@ impl AttemptDisks {
         let mut seconds_left = NO_PATH_TIMEOUT_S;
         loop {
             self.check_mounts(spec)?;
-            let (disks, directories) = (self.disks(), mount_points(spec));
+            let (disks, directories) = (self.used_disks(), mount_points(spec));
             let key = spec.reservation.map(|_| key(context));
-            let check = DiskOperation::Check { disks: self.device_names(), key, directories };
+            let check =
+                DiskOperation::Check { disks: disks.iter().map(|disk| disk.name.clone()).collect(), key, directories };
             let can_wait = disks.iter().any(|disk| disk.map_name.is_some()) && seconds_left > 0;
             match run_with::<Vec<PathReport>>(context, check, Vec::new(), Rc::clone(output)).await {
                 // The map queues I/O until a path returns.
@@ -350,7 +357,10 @@ mod tests {
     fn path_that_the_kernel_has_forgotten_stays_a_warning() {
         let (health, disks) = (Health::default(), [Disk { name: "sda".into(), ..Disk::default() }]);
         let warning = |working, lost: &[&str]| {
-            health.record_paths(&disks, &[PathReport { working, lost: lost.iter().map(|it| (*it).into()).collect() }]);
+            health.record_paths(
+                &disks,
+                &[PathReport { warnings: Vec::new(), working, lost: lost.iter().map(|it| (*it).into()).collect() }],
+            );
             health.warning()
         };
         assert_eq!(warning(2, &[]), None);

@@ -8,6 +8,7 @@ mod acquire;
 pub(crate) mod command;
 mod fsck;
 mod health;
+mod idle;
 mod multipath_key;
 mod peers;
 pub(crate) mod record;
@@ -15,7 +16,7 @@ mod release;
 
 use crate::lease::Lease;
 use crate::storage::volumes;
-use block_device::{Disk, Key, Machine, Stack};
+use block_device::{Disk, DiskOperation, Key, Machine, Stack};
 use command::to_failure;
 use health::Health;
 use model::disk_controls::GrowRequest;
@@ -50,6 +51,8 @@ pub(crate) struct AttemptDisks {
 struct Held {
     /// The resource's own disk, and then the others of its volume group.
     disks: Vec<Disk>,
+    /// The ids of the disks that have none of its data.
+    idle: Vec<String>,
     /// The devices of its mounts and logical volumes.
     volumes: Vec<String>,
     /// An earlier owner had not released one of the disks.
@@ -83,6 +86,23 @@ impl Disks for AttemptDisks {
 
     fn has_device(&self, id: &str, device: &str) -> bool {
         Stack::on_disks(&self.machine, &self.machine.paths_to(id)).contains(device)
+    }
+
+    fn size_of(&self, path: &str) -> Option<u64> {
+        self.machine.size_bytes(&self.machine.device_at(path)?)
+    }
+
+    fn rescan<'a>(&'a self, context: &'a Context, id: &'a str) -> Call<'a, Result<(), Failure>> {
+        Box::pin(async {
+            let rescan = DiskOperation::Rescan { disk: self.find(id)?.name };
+            command::run(context, rescan).await.map_err(|error| to_failure(context, error))
+        })
+    }
+
+    fn keep_access<'a>(&'a self, context: &'a Context, files: Vec<String>) -> Call<'a, Result<(), Failure>> {
+        Box::pin(async {
+            command::run(context, DiskOperation::KeepAccess { files }).await.map_err(|error| to_failure(context, error))
+        })
     }
 
     fn acquire<'a>(&'a self, context: &'a Context, spec: &'a DiskSpec) -> Call<'a, Result<String, Failure>> {

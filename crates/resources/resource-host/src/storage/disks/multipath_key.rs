@@ -11,6 +11,7 @@ use tokio::task::{AbortHandle, spawn_local};
 
 /// Follows the lease until it is dropped.
 pub(super) struct MultipathKey {
+    pub(super) map: String,
     task: AbortHandle,
     requests: Sender<Request>,
     is_released: bool,
@@ -27,6 +28,7 @@ enum Request {
 impl MultipathKey {
     pub(super) fn follow_lease(lease: &Lease, map: String, key: Key) -> MultipathKey {
         let (requests, received) = channel();
+        let name = map.clone();
         // One thread keeps the requests in order, and multipathd may hang. Its failures leave only the second defence:
         // the next owner removes other keys at every check.
         thread::spawn(move || {
@@ -47,7 +49,7 @@ impl MultipathKey {
                 }
             }
         });
-        MultipathKey { task: task.abort_handle(), requests, is_released: false }
+        MultipathKey { map: name, task: task.abort_handle(), requests, is_released: false }
     }
 
     /// Withdraws the key for good. The receiver resolves when multipathd has answered.

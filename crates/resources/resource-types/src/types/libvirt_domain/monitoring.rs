@@ -2,7 +2,7 @@
 
 use super::attempt_programs::{COMMAND_TIMEOUT, virsh};
 use super::{failed, preparation, stage_file};
-use crate::context::process::{Identity, ProcessCommand};
+use crate::context::process::{Identity, ProcessCommand, Stream};
 use crate::exec::command_line::split_command_line;
 use crate::exec::health_check::{CheckError, Health};
 use crate::exec::short_command;
@@ -10,6 +10,7 @@ use crate::{Context, Failure, StatusUpdate};
 use libvirt::migration::Stage;
 use libvirt::{Definition, DomainState, Error};
 use model::{Win32Code, shell_word};
+use std::collections::BTreeMap;
 use std::mem::replace;
 use std::rc::Rc;
 
@@ -24,9 +25,29 @@ pub(super) struct Observer {
     shown: Option<String>,
     /// The previous check found the domain paused by a migration.
     was_migrating: bool,
+    /// The size that the guest knows of each raw device, by its path.
+    sizes: BTreeMap<String, Option<u64>>,
 }
 
 impl Observer {
+    pub(super) fn new(context: &Context, definition: &Definition) -> Observer {
+        let sizes = definition.raw_devices().into_iter().map(|path| (path.clone(), context.disks().size_of(&path)));
+        Observer { sizes: sizes.collect(), ..Observer::default() }
+    }
+
+    /// Tells the guest of devices that have grown. libvirt refuses a path that the domain no longer writes to.
+    async fn follow_sizes(&mut self, context: &Context, uuid: &str) {
+        for (path, known) in &mut self.sizes {
+            let Some(size) = context.disks().size_of(path).filter(|size| Some(*size) > *known) else { continue };
+            match virsh(context, COMMAND_TIMEOUT).resize(uuid, path, size).await {
+                Err(Error::TimedOut { .. }) => continue,
+                Err(why) => context.log(Stream::Host, &format!("the guest does not see that {path} has grown: {why}")),
+                Ok(()) => {}
+            }
+            *known = Some(size);
+        }
+    }
+
     pub(super) async fn check(
         &mut self,
         context: &Context,
@@ -60,8 +81,11 @@ impl Observer {
             Err(why) => Some(format!("the machine runs, but cannot be migrated or shut down without libvirt: {why}")),
         };
         let health = match problem {
-            None => check_health(context, health, definition).await,
-            Some(_) => Ok(()),
+            None => {
+                self.follow_sizes(context, uuid).await;
+                health.after_grace(context, check_health(context, health, definition).await)
+            }
+            Some(_) => health.after_grace(context, Ok(())),
         };
         self.show(context, problem.or_else(|| self.deviation.clone()));
         match health {
@@ -100,7 +124,14 @@ async fn deviation(context: &Context, definition: &Definition) -> Result<Option<
     {
         return Ok(Some(format!("libvirt could start the domain by itself, because it cannot be undefined: {why}")));
     }
-    let has_other_disks = virsh.live_definition(uuid).await?.written_disks() != definition.written_disks();
+    let live = virsh.live_definition(uuid).await?;
+    let (now, before) = (live.written_disks(), definition.written_disks());
+    let has_other_disks = if super::follows_images(context) { now.len() != before.len() } else { now != before };
+    if now != before
+        && let Err(Error::Unusable(why)) = preparation::check_storage(context, &live, COMMAND_TIMEOUT).await
+    {
+        return Ok(Some(format!("it cannot start again: {why}")));
+    }
     Ok(has_other_disks.then(|| {
         format!(
             "its disks have changed since it came online; unless that is stored, it restarts with the old ones: \

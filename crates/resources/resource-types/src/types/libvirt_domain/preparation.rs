@@ -8,10 +8,15 @@ use libvirt::{Definition, DomainState, Error, Programs, Purpose, tpm};
 use model::shell_word;
 use resource_schema::GROUP_DISKS;
 use resource_schema::types::libvirt_domain::TPM_STATE;
+use std::time::Duration;
 
 /// Locates the domain's data, and refuses any that is neither on a shared volume nor on a disk that it depends on.
-pub(super) async fn check_storage(context: &Context, definition: &Definition) -> Result<Vec<Located>, Error> {
-    let located = locate(&AttemptPrograms(context), definition.storage()?, context.start.call_timeout()).await?;
+pub(super) async fn check_storage(
+    context: &Context,
+    definition: &Definition,
+    timeout: Duration,
+) -> Result<Vec<Located>, Error> {
+    let located = locate(&AttemptPrograms(context), definition.storage()?, timeout).await?;
     let providers = context.start.list(GROUP_DISKS);
     let mut is_provided = |device: &str| providers.iter().any(|id| context.disks().has_device(id, device));
     match located.iter().find(|data| !data.is_fenced(&mut is_provided)) {
@@ -20,20 +25,27 @@ pub(super) async fn check_storage(context: &Context, definition: &Definition) ->
     }
 }
 
-/// Checks the storage, and gives QEMU's user the files that libvirt was told to leave alone.
-pub(super) async fn prepare_storage(context: &Context, definition: &Definition) -> Result<(), Error> {
+/// Checks the storage, and gives the files to QEMU's user. Returns false if that user would lose its access when the
+/// libvirt of an earlier node gives them back to root.
+pub(super) async fn prepare_storage(context: &Context, definition: &Definition) -> Result<bool, Error> {
     tpm::link(definition, context.start.text(TPM_STATE).trim())?;
-    let (located, timeout) = (check_storage(context, definition).await?, context.start.call_timeout());
+    let timeout = context.start.call_timeout();
+    let located = check_storage(context, definition, timeout).await?;
     let is_image = |data: &&Located| !matches!(data.used.purpose, Purpose::TpmState | Purpose::Directory);
     let files = located.iter().filter(is_image).filter(|data| data.exists && !matches!(data.place, Place::Device(_)));
+    let shared = Vec::from_iter(
+        files.clone().filter(|data| data.place == Place::SharedVolume).map(|data| data.used.path.clone()),
+    );
     let files: Vec<&str> = files.map(|data| data.used.path.as_str()).collect();
     let user = match definition.qemu_user() {
         _ if files.is_empty() => None,
         None => virsh(context, timeout).qemu_user().await?,
         named => named,
     };
-    let Some(user) = user.map(|user| user.replace('+', "")) else { return Ok(()) };
-    AttemptPrograms(context).run("chown", &[&["--", &user], &files[..]].concat(), timeout).await.map(drop)
+    let Some(user) = user.map(|user| user.replace('+', "")) else { return Ok(true) };
+    AttemptPrograms(context).run("chown", &[&["--", &user], &files[..]].concat(), timeout).await?;
+    let kept = if shared.is_empty() { Ok(()) } else { context.disks().keep_access(context, shared).await };
+    Ok(kept.inspect_err(|failure| context.log(Stream::Host, &failure.message)).is_ok())
 }
 
 /// Removes an earlier instance of the domain from this node's libvirt. A node that is not the owner removes only a

@@ -1,0 +1,63 @@
+//! Records which storage the resources of this node use (policies 28.4). The service does that, and not the resource
+//! host, so that resources which have kept running through an upgrade are covered.
+
+mod disks;
+mod domains;
+
+use crate::api_handle::ClientApi;
+use crate::peers::new_request_id;
+use cluster_state::State;
+use cluster_state::command::{Description, MemberCommand};
+use model::{Attempt, Feature, ResourceId, ResourceState, Value};
+use resource_schema::storage_in_use::{KEEP_STATUS, STORAGE_IN_USE};
+use std::time::Duration;
+
+pub(crate) use domains::use_current_images;
+
+const POLL_INTERVAL: Duration = Duration::from_secs(1);
+
+pub(crate) async fn watch(api: ClientApi) {
+    tokio::join!(disks::watch(&api), domains::watch(&api));
+}
+
+/// The resources of some types that this node owns, each with its latest attempt.
+#[derive(Default)]
+struct Owned {
+    index: u64,
+    resources: Vec<(ResourceId, Attempt)>,
+}
+
+impl Owned {
+    fn update(&mut self, api: &ClientApi, state: &State, types: &[&str]) {
+        if std::mem::replace(&mut self.index, state.index()) == state.index() {
+            return;
+        }
+        self.resources.clear();
+        if state.supports(Feature::StorageInUse) && state.active_incarnation(api.me()) == Some(api.incarnation) {
+            let all = state.config().resources.values().filter(|it| types.contains(&it.type_name.as_str()));
+            let own = all.filter(|it| state.group_runtime(it.group).is_some_and(|group| group.owner == api.me()));
+            self.resources.extend(own.filter_map(|it| Some((it.id, state.resource_runtime(it.id)?.attempt))));
+        }
+    }
+}
+
+/// Returns whether the cluster has the record now. It ignores one of an earlier attempt.
+async fn store(api: &ClientApi, resource: ResourceId, attempt: Attempt, record: Vec<String>) -> bool {
+    if api.router.latest.get().state.storage_in_use(resource) == record {
+        return true;
+    }
+    let properties = vec![(STORAGE_IN_USE.name.into(), Value::MultiSz(record.clone()))];
+    let description = Description { resource, attempt, text: String::new(), code: KEEP_STATUS, properties };
+    let command = MemberCommand::Described { node: api.me(), incarnation: api.incarnation, description };
+    api.router.execute(new_request_id().into(), command.into()).await.is_ok()
+        && api.router.read().await.is_ok_and(|now| now.state.storage_in_use(resource) == record)
+}
+
+/// Deletes the record of a resource that is not online, and returns whether it did.
+pub(crate) async fn reset(api: &ClientApi, resource: ResourceId) -> bool {
+    let Ok(published) = api.router.read().await else { return false };
+    match published.state.resource_runtime(resource).filter(|it| it.state != ResourceState::Online) {
+        Some(runtime) => store(api, resource, runtime.attempt, Vec::new()).await,
+        None => false,
+    }
+}
