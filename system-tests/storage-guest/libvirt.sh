@@ -154,7 +154,7 @@ administrator() {
 
     begin "a snapshot changes its disks, and the XML of the running domain is stored"
     on 1 virsh -q snapshot-create-as mail --no-metadata --disk-only --diskspec hda,snapshot=no --diskspec hdb,file=$VOLUME/top.qcow2
-    await 120 "the status says so" has_status mail "its disks have changed"
+    ask domain show mail | grep -q top.qcow2 || fail "the cluster does not know the overlay"
     types 1 "virsh dumpxml --migratable"
     types 1 "quorate domain show mail"
     sed -i "s|<memory unit='KiB'>16384|<memory unit='KiB'>20480|" /q/mail.xml
@@ -176,7 +176,10 @@ cut_off() {
     returns 1 mail "$start"
     await 120 "every node has the volume" has_everywhere
     has_ended "$qemu" || fail "the old QEMU is still there"
-    [ "$(on 3 stat -c %u "$disk" $VOLUME/mail.fd | sort -u)" = 64055 ] || fail "the old node has taken the files from QEMU"
+    [ "$(on 3 stat -c %u $VOLUME/mail.fd)" = 64055 ] || fail "the old node has taken the variables from QEMU"
+    # The libvirt of the old node may do this at any time.
+    on 1 chown 0:0 "$disk"
+    counts $((start + 1))
     moves mail 1 must group move mail n1
 }
 
@@ -215,11 +218,13 @@ broken_moves() {
     returns 1 mail "$start"
     await 120 "every node has the volume" has_everywhere
 
-    begin "it is moved while libvirtd hangs: it is killed, and starts on the target"
+    begin "it is moved while libvirtd hangs: only on request is it killed, and started on the target"
     [ "$(owner mail)" = n1 ] || moves mail 1 must group move mail n1
     qemu=$(qemu_of 1 mail) start=$(starts)
     kill -STOP "$(libvirtd_of 1)"
-    must group move mail n2
+    rejects "cannot be live-migrated" group move mail n2
+    counts "$start"
+    must group move mail n2 --parameter "Virtual Machine=2"
     has_ended "$qemu" || fail "the old QEMU is still there"
     fails_over 1 mail "$start"
     kill -CONT "$(libvirtd_of 1)"
@@ -289,6 +294,8 @@ installed() {
     cat /q/output
     grep -q "on n2, resource web cannot start without the file /var/lib/libvirt/debian.iso" /q/output || fail "no warning of the CD-ROM"
     grep -q "on n3, resource web cannot start without the bridge guests" /q/output || fail "no warning of the bridge"
+    rejects "lacks the bridge\|lacks the file" group move web n3 --plan
+    rejects "lacks the file" group move web n2
     on 2 cp /variables.bin /var/lib/libvirt/debian.iso
     must group move web n2
     on 2 grep -q -e -incoming /var/log/libvirt/qemu/web.log && shows 2 web "State: running" || fail "it has not arrived"

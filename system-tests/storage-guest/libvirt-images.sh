@@ -1,0 +1,125 @@
+# shellcheck shell=dash
+# shellcheck source=system-tests/storage-guest/libvirt-nodes.sh
+# Domains keep their data through snapshots, block jobs and device names that differ between nodes.
+# Runs in the guest. A successful run ends with "ALL PASSED".
+. /libvirt-nodes.sh
+VOLUME=/ClusterStorage/Volume1
+
+take_over() { at 1 role create virtual-machine --domain "$@" TerminateDelay=1000 || fail "$1 is not taken over"; }
+on_volume() {
+    disk=$VOLUME/$1.raw
+    on 1 truncate -s 1M "$disk"
+    define 1 "$1" "$disk"
+    take_over "$@"
+}
+# virsh_of DOMAIN COMMAND ARGUMENT...: runs on the owner.
+virsh_of() {
+    domain=$1 command=$2
+    shift 2
+    on "$(number_of_owner "$domain")" virsh -q "$command" "$domain" "$@"
+}
+uses() { virsh_of "$1" domblklist | grep -q "$2\$" || fail "$1 does not use $2"; }
+says() { ask events "$1" | tr -s ' \n' ' ' | grep -q "$2"; }
+# then_power_loss DOMAIN VIRSH-ARGUMENT...: n1 stops the moment that virsh has returned.
+then_power_loss() {
+    victims="$(processes_of n1) $(qemu_of 1 "$1")"
+    shift
+    ask_another_than n1
+    on 1 virsh -q "$@" || fail "virsh $* has failed"
+    # shellcheck disable=SC2086 # a list
+    kill -KILL $victims
+}
+recovers() {
+    await 180 "n1 has joined again" is_up n1
+    await 120 "every node has the volume" has_everywhere
+}
+
+snapshot() {
+    begin "the owner is lost right after an external snapshot"
+    on_volume mail
+    must cluster backup /q/before
+    then_power_loss mail snapshot-create-as mail --no-metadata --disk-only --diskspec "hda,file=$VOLUME/night.qcow2"
+    await 180 "it runs elsewhere" is_online mail != n1
+    recovers
+    uses mail night.qcow2
+
+    begin "a restore does not bring the old image back, but a commit does"
+    must cluster restore /q/before
+    must resource restart mail
+    uses mail night.qcow2
+    virsh_of mail blockcommit hda --active --wait --pivot || fail "the overlay cannot be committed"
+    must resource restart mail
+    uses mail mail.raw
+    counts 4
+    must group offline mail
+}
+
+block_copy() {
+    begin "a disk is moved to another file"
+    on_volume shop
+    virsh_of shop blockcopy hda $VOLUME/second.raw --wait --pivot || fail "the disk cannot be copied"
+    on 1 rm "$disk"
+    disk=$VOLUME/second.raw
+    moves shop 2 must group move shop n2
+    must group move shop n1 --parameter "Virtual Machine=2"
+    counts 2
+
+    begin "the owner is lost while a copy may be pivoted, so an administrator has to name the image"
+    then_power_loss shop blockcopy shop hda $VOLUME/third.raw --wait
+    await 180 "the start is refused" says shop "its current images are not known"
+    recovers
+    must group offline shop
+    ask domain show shop | at 2 domain set shop - --reset-images || fail "the images cannot be confirmed"
+    must group online shop
+    counts 3
+    must group offline shop
+}
+
+aliases() {
+    begin "the alias of a LUN leads to another LUN on n2"
+    mkdir -p /dev/disk/by-path
+    for number in 1 2; do
+        on $number sh -c "mount -t tmpfs t /dev/disk/by-path; ln -s /dev/$(path_to 1 $number $number) /dev/disk/by-path/first"
+    done
+    disk=$(show_lun 1)
+    define 1 erp /dev/disk/by-path/first
+    take_over erp --offline
+    # Earlier releases have stored the alias.
+    must resource set erp DomainXml="$(ask domain show erp | sed "s|$disk|/dev/disk/by-path/first|")"
+    must group online erp --node n1
+    counts 1
+    moves erp 2 must group move erp n2
+    must resource restart erp
+    counts 2
+
+    begin "the LUN grows, and the domain moves to a node that knows its old size"
+    grow_lun 1 640
+    must disk grow erp-disk
+    has_grown() { virsh_of erp domblkinfo hda | grep -q "Capacity: *$((640 << 20))"; }
+    await 60 "QEMU has the new size" has_grown
+    moves erp 1 must group move erp n1
+    has_grown || fail "the disk has shrunk"
+    must group offline erp
+}
+
+health() {
+    begin "a guest may fail its health check for a while, but not for good"
+    on_volume app HealthCheck="/bin/test ! -e /q/booting" HealthCheckGrace=15000
+    touch /q/booting
+    sleep 11
+    counts 1
+    await 60 "it has failed" says app "its health check failed"
+    rm /q/booting
+    counts 2
+}
+
+array 1 3
+modprobe -a nfsd nfs nfsv4
+nodes
+install_libvirt
+form 2000
+mkfs.xfs -q /dev/sda
+must volume add "$id"
+must volume move Volume1 n3
+await 120 "every node has the volume" has_everywhere
+run_steps snapshot block_copy aliases health
