@@ -35,7 +35,7 @@ fn random_commands_keep_the_state_valid() {
             let (start, end) = seeds.split_once("..").expect("SEEDS is a range such as 100..200");
             run(start.parse().unwrap()..end.parse().unwrap());
         }
-        Err(_) => assert_all_accepted(&run(0..120)),
+        Err(_) => assert_all_accepted(run(0..120), 120..400),
     }
 }
 
@@ -56,9 +56,15 @@ fn run(seeds: Range<u64>) -> Coverage {
     coverage
 }
 
-/// A generator whose commands are all refused would test only their validation.
-fn assert_all_accepted(coverage: &Coverage) {
-    let refused = coverage.offered.difference(&coverage.accepted);
-    let refused = Vec::from_iter(refused.filter(|variant| !ALWAYS_REFUSED.contains(variant)));
+/// A generator whose commands are all refused would test only their validation. Each new property changes what the seeds
+/// generate, so a rare command gets further ones.
+fn assert_all_accepted(coverage: Coverage, further_seeds: Range<u64>) {
+    let mut refused = &coverage.offered - &coverage.accepted;
+    refused.retain(|variant| !ALWAYS_REFUSED.contains(variant));
+    for first in further_seeds.step_by(5) {
+        if !refused.is_empty() {
+            refused = &refused - &run(first..first + 5).accepted;
+        }
+    }
     assert!(refused.is_empty(), "never accepted: {refused:?}");
 }
