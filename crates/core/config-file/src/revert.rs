@@ -52,7 +52,7 @@ pub fn revert_change(
     let later = &changes[at + 1..];
     let names = NameIndex::of(current);
     let change = &with_present_ids(change, later, &names);
-    check_identity_is_unchanged(change)?;
+    check_identity_is_unchanged(change, current)?;
     check_no_token_is_revived(change)?;
     check_no_witness_is_replaced(change)?;
     let mut reverter = Reverter { current, names, hive: current.clone(), later, number };
@@ -94,10 +94,13 @@ fn with_present_ids(change: &Change, later: &[Change], names: &NameIndex) -> Cha
 }
 
 /// Membership involves the machine itself, and the history has none of the keys for HTTPS.
-fn check_identity_is_unchanged(change: &Change) -> Result<(), Refusal> {
+fn check_identity_is_unchanged(change: &Change, current: &Hive) -> Result<(), Refusal> {
     for object in &change.objects {
         let enabled = object.values.iter().find(|value| value.name == https::ENABLED).and_then(|it| it.after.as_ref());
         let (what, next) = match (object.fate, enabled) {
+            (Fate::Made, _) if object.is_membership_change() && current.key(&object.path).is_none() => {
+                ("added a node that has since been evicted", "node list".into())
+            }
             (Fate::Made, _) if object.is_membership_change() => {
                 ("added a node", format!("node evict {}", shell_word(&object.name)))
             }

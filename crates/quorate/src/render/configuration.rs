@@ -88,7 +88,12 @@ fn row(change: &ChangeView) -> Vec<Cell> {
 fn summarize(object: &ChangedObjectView) -> String {
     let values: Vec<String> = object.values.iter().map(|value| format!("{}: {}", value.name, value.text)).collect();
     let values = if values.is_empty() { String::new() } else { format!(" ({})", values.join(", ")) };
-    format!("{} {}{values}", object.fate, object_title(object))
+    let verb = match (object.kind.as_str(), object.fate) {
+        ("node", "made") => "added",
+        ("node", "deleted") => "evicted",
+        (_, fate) => fate,
+    };
+    format!("{verb} {}{values}", object_title(object))
 }
 
 fn object_title(object: &ChangedObjectView) -> String {
@@ -119,6 +124,14 @@ mod tests {
             object("resource", "page", "DB", client::Fate::Changed, vec![value("Description", None, shown("x"))]),
             object("group set", "all", "", client::Fate::Deleted, Vec::new()),
         ]
+    }
+
+    #[test]
+    fn nodes_are_added_and_evicted() {
+        for (fate, text) in [(client::Fate::Made, "added node n2"), (client::Fate::Deleted, "evicted node n2")] {
+            let node = ObjectDiff { kind: "node", name: "n2".into(), group: String::new(), fate, values: Vec::new() };
+            assert_eq!(summarize(&(&node).into()), text);
+        }
     }
 
     #[test]
