@@ -753,4 +753,6 @@ message_table! {
     // Moves of virtual machines.
     1049 MigrationFailed { resource to why } "\"{resource}\" cannot be live-migrated to {to}: {why}; a move with --parameter 'Virtual Machine=2' restarts it instead";
     1050 LacksRequirement { what resource } "lacks the {what}, which \"{resource}\" needs";
+    // Rolling restarts.
+    1051 CopyIsRestarted { copy } "\"{copy}\" is being restarted";
 }

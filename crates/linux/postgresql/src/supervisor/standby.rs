@@ -193,8 +193,10 @@ impl Supervisor {
     /// Reports why a standby does not stream, and returns what helps.
     pub(super) fn diagnose_streaming(&mut self, assignment: &Assignment) -> Result<Remedy> {
         let error = self.streaming_error().unwrap_or_else(|| "see its log".into());
-        self.set_problem(Topic::Replication, Some(format!("it cannot stream from the primary: {error}")));
         let remedy = choose_remedy(&error, assignment);
+        if remedy != Remedy::OtherPassword || !self.password_file.has_fallback() {
+            self.set_problem(Topic::Replication, Some(format!("it cannot stream from the primary: {error}")));
+        }
         self.rebuild.lacks_log_in = (remedy == Remedy::BaseBackup).then_some(assignment.instruction.term);
         if remedy == Remedy::OtherPassword {
             self.password_file.try_other(assignment.instruction.term)?;

@@ -114,6 +114,8 @@ fn port_and_password_are_changed_by_a_rolling_restart() {
         "n1",
         "export PGPORT=5433; sql 'create table if not exists t ()'; for node in n1 n2 n3; do sql 'table t' $node; done",
     );
+    let events = it.sh("n1", "quorate events -o json");
+    assert!(!events.contains("password authentication") && !events.contains("healthier"), "{events}");
 }
 
 #[test]

@@ -147,7 +147,7 @@ impl Apply<'_> {
         let to = better.unwrap_or(moving.to);
         let moving = Moving { to, ..moving };
         let Some(obstacle) = self.state.target_obstacle(group, moving) else {
-            let reason = self.move_reason(moving.why, Vec::new());
+            let reason = self.move_reason(group, moving.why, Vec::new());
             // A retry records only its result.
             let is_retried = |id| self.state.resource_runtime(id).is_some_and(|it| it.retry_count() > 0);
             let is_retry = matches!(moving.why, MoveCause::ResourceFailed(id) if is_retried(id));
@@ -189,7 +189,7 @@ impl Apply<'_> {
         let choice = self.state.plan_placement(group, PlacementTrigger::Failure);
         refused.extend(choice.refused.into_iter().filter(|(node, _)| *node != moving.to));
         let Some(other) = choice.node else { return Err(refused) };
-        let reason = self.move_reason(moving.why, refused);
+        let reason = self.move_reason(group, moving.why, refused);
         self.change_owner(group, other, false, Some(reason));
         Ok(())
     }
@@ -210,7 +210,7 @@ impl Apply<'_> {
         self.change_owner(group, to, true, Some(reason));
     }
 
-    fn move_reason(&self, why: MoveCause, refused: RejectedNodes) -> MoveReason {
+    fn move_reason(&self, group: GroupId, why: MoveCause, refused: RejectedNodes) -> MoveReason {
         let information =
             |rule, because: Message, refused| MoveReason { level: Level::Information, rule, because, refused };
         match why {
@@ -228,11 +228,12 @@ impl Apply<'_> {
                 let because = message!(ItPrefersThatNode);
                 MoveReason { level: Level::Information, rule: "policies 7.4", because, refused }
             }
-            MoveCause::Unhealthy => MoveReason {
-                level: Level::Warning,
-                rule: "policies 32.3",
-                because: message!(ThatNodeIsHealthier),
-                refused,
+            MoveCause::Unhealthy => match self.state.restart_that_moves(group) {
+                Some(because) => information("policies 33.9", because, refused),
+                None => {
+                    let because = message!(ThatNodeIsHealthier);
+                    MoveReason { level: Level::Warning, rule: "policies 32.3", because, refused }
+                }
             },
             MoveCause::CutOff(resource) => {
                 let because = message!(ClientsDoNotReach { resource: name_of_resource(self.state, resource) });

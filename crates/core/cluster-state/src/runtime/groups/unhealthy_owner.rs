@@ -6,12 +6,12 @@
 use crate::apply::Apply;
 use crate::injected_faults::injected;
 use crate::outcome::Level;
-use crate::runtime::events::{name_of_group, name_of_node};
+use crate::runtime::events::{name_of_group, name_of_node, name_of_resource};
 use crate::runtime::placement::{Health, HealthProblem, PlacementTrigger, Severity, Unreported, Unsuitable};
-use crate::runtime::{Failback, MoveCause, Starting};
+use crate::runtime::{Failback, Hold, MoveCause, Starting};
 use crate::state::State;
 use model::flags::MoveFlags;
-use model::{GroupId, GroupState, NodeId, NodeState, message};
+use model::{Feature, GroupId, GroupState, Message, NodeId, NodeState, message};
 
 impl Apply<'_> {
     /// Starts a move if another node is healthier than the owner. Returns whether it did.
@@ -26,13 +26,18 @@ impl Apply<'_> {
         };
         let choice = self.state.plan_among_connected(group, PlacementTrigger::Request);
         let Some(to) = choice.node.filter(|to| self.state.target_health(group, *to) < health) else { return false };
-        let (rule, why) = (problem.rule(), self.state.unsuitable_sentence(owner, &Unsuitable::Unhealthy(problem)));
+        let (level, rule, why) = match self.state.restart_that_moves(group) {
+            Some(why) => (Level::Information, "policies 33.9", why),
+            None => {
+                (Level::Warning, problem.rule(), self.state.unsuitable_sentence(owner, &Unsuitable::Unhealthy(problem)))
+            }
+        };
         let text = message!(GroupLeavesUnhealthyNode {
             group: name_of_group(self.state, group),
             target: name_of_node(self.state, to),
             why
         });
-        self.record_group(Level::Warning, group, rule, text, choice.refused);
+        self.record_group(level, group, rule, text, choice.refused);
         self.start_move(group, to, MoveCause::Unhealthy, MoveFlags::NONE);
         true
     }
@@ -64,6 +69,16 @@ impl Apply<'_> {
 }
 
 impl State {
+    /// Describes the requested restart of a copy that the group needs on its owner, if there is one.
+    pub(super) fn restart_that_moves(&self, group: GroupId) -> Option<Message> {
+        let owner = self.group(group).owner;
+        let copies = self.config.required_templates(group).into_iter().filter_map(|id| self.config.copy_on(id, owner));
+        let mut resources = copies.flat_map(|copy| self.resources_of(copy));
+        let restarted = resources.find(|id| self.resource(**id).hold == Some(Hold::Restarting))?;
+        self.supports(Feature::RestartHealthGate)
+            .then(|| message!(CopyIsRestarted { copy: name_of_resource(self, *restarted) }))
+    }
+
     fn may_leave_owner(&self, group: GroupId, health: Health, problem: &HealthProblem) -> bool {
         let runtime = self.group(group);
         let is_placed = runtime.moving.is_none()
