@@ -1,7 +1,7 @@
 //! Compares configurations and describes the changes in the terms of the file format, for `quorate diff`, `apply` and
 //! `history`.
 
-use crate::properties::{ExpectedType, PropertySchema, ResolvedProperty, is_secret};
+use crate::properties::{ExpectedType, PropertySchema, ResolvedProperty, is_hidden};
 use crate::relations;
 use crate::stored::{NameIndex, class_and_key, groups_of_resources, is_name, kind_of, text};
 use crate::value::write;
@@ -199,7 +199,7 @@ impl<'a> DiffFormatter<'a> {
         let schema = PropertySchema::of_object(self.hive, class, &type_name);
         let resolved = resolve_property(schema, class, value);
         let is_hidden =
-            [&value.before, &value.after].into_iter().flatten().any(|value| is_secret(&resolved.name, value));
+            [&value.before, &value.after].into_iter().flatten().any(|value| is_hidden(&resolved.name, value));
         let side = |value: &Option<Value>| -> Option<DisplayedValue> {
             let default = match resolved.expected {
                 ExpectedType::Row(row) => {

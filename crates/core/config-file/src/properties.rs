@@ -215,10 +215,18 @@ pub(crate) fn is_property(name: &str) -> bool {
     common.chain(private).any(|row| row.access == Access::ReadWrite && equals(row.name, name))
 }
 
+/// Like [`is_secret`], but false for what listings show, such as the path of a file with a token.
+pub(crate) fn is_hidden(name: &str, value: &Value) -> bool {
+    is_sealed(value) || is_secret(name, value) && (value.texts().is_empty() || secret::masked(name, value) != *value)
+}
+
+fn is_sealed(value: &Value) -> bool {
+    matches!(value, Value::Sz(text) if sealed::from_text(text).is_some())
+}
+
 /// Returns whether a property is a secret: its value is encrypted, or its name suggests one.
 pub(crate) fn is_secret(name: &str, value: &Value) -> bool {
-    let is_sealed = matches!(value, Value::Sz(text) if sealed::from_text(text).is_some());
-    is_sealed
+    is_sealed(value)
         || match value.texts() {
             [] => secret::has_sensitive_name(name),
             texts => texts.iter().any(|text| secret::is_password(name, text)),

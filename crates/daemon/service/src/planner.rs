@@ -89,7 +89,7 @@ pub fn describe_loss(state: &State, loss: &NodeLoss) -> Option<String> {
     let count = names.len();
     match names.as_slice() {
         [] => None,
-        [one] => Some(format!("the loss of {node} would stop group {one}: no other node would take it")),
+        [one] => Some(format!("the loss of {node} would stop group {one}")),
         [first, second] => Some(format!("the loss of {node} would stop groups {first} and {second}")),
         [first, ..] => Some(format!("the loss of {node} would stop {count} groups, {first} among them")),
     }

@@ -99,9 +99,14 @@ fn text<'a>(key: &'a Key, name: &str) -> &'a str {
     }
 }
 
-/// Merges the agent's parameter metadata into the private properties of a resource or type.
+/// Describes the optional properties of a resource or type, and merges the metadata of its agent's parameters.
 pub(super) fn add_parameters(state: &State, kind: ObjectKind, name: &str, listed: &mut Vec<wire::PropertyView>) {
     let Some(type_name) = type_of(state, &PendingResources::new(), kind, name) else { return };
+    for row in resource_schema::find(&type_name).into_iter().flat_map(|known| known.optional) {
+        if let Some(view) = listed.iter_mut().find(|view| fold::equals(&view.name, row.name)) {
+            (view.meaning, view.unit) = (row.meaning.into(), row.unit.into());
+        }
+    }
     let Some(agent) = agent(state, &type_name) else { return };
     let of_type = Object::ResourceType(type_name).parameters_path();
     for parameter in agent.subkeys() {

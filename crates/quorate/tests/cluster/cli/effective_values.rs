@@ -23,7 +23,18 @@ fn mask_is_shown_only_for_secrets_and_is_never_stored() {
     sh.ok("app Shop 'sleep 1000'; quorate resource set Shop-app --private TokenFile=/etc/token Password=swordfish");
     sh.prints("quorate resource properties Shop-app --private -o json", "/etc/token");
     sh.prints_no("quorate resource properties Shop-app --private -o json", "swordfish");
+    sh.prints("quorate history -o json", "/etc/token");
+    sh.prints_no("quorate history -o json", "swordfish");
     sh.fails("quorate resource set Shop-app --private 'Password=(secret)'", "(secret)");
+}
+
+#[test]
+fn optional_property_is_described() {
+    let dir = tempfile::tempdir().unwrap();
+    let services = bootstrap(dir.path(), 1);
+    let sh = Shell(&services);
+    sh.ok("quorate group create G; quorate resource create unit --group G --type 'Generic Service' Leftover=none");
+    sh.prints("quorate resource properties unit --private -o json", "what remains until");
 }
 
 #[test]
