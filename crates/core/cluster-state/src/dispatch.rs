@@ -3,6 +3,7 @@
 use crate::apply::Apply;
 use crate::command::{GroupCommand, MemberCommand, NodeCommand, ResourceCommand};
 use crate::outcome::Reply;
+use crate::runtime::MigrationStage;
 use crate::runtime::StartOptions;
 use model::ObjectKind;
 use model::Refused;
@@ -56,7 +57,11 @@ impl Apply<'_> {
                 self.apply_description(*node, *incarnation, description)
             }
             MemberCommand::MemoryCopied { node, incarnation, resource, attempt, problem } => {
-                self.memory_copied(*node, *incarnation, *resource, *attempt, problem)
+                let reached = if problem.is_empty() { Ok(MigrationStage::Copied) } else { Err(problem.as_str()) };
+                self.advance_migration(*node, *incarnation, *resource, *attempt, reached)
+            }
+            MemberCommand::SwitchingOver { node, incarnation, resource, attempt } => {
+                self.advance_migration(*node, *incarnation, *resource, *attempt, Ok(MigrationStage::SwitchingOver))
             }
             MemberCommand::MissingVolumes { node, incarnation, missing } => {
                 self.set_missing_volumes(*node, *incarnation, missing)

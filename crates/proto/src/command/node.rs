@@ -55,6 +55,7 @@ pub(super) fn from_wire(command: wire::NodeCommand) -> Result<NodeCommand, Decod
         | Wire::RanBeside(_)
         | Wire::Described(_)
         | Wire::MemoryCopied(_)
+        | Wire::SwitchingOver(_)
         | Wire::MissingVolumes(_)
         | Wire::HookFailed(_)
         | Wire::Replica(_)

@@ -100,6 +100,7 @@ impl LogCommand {
                 | MemberCommand::HookFailed(_)
                 | MemberCommand::Replica(_),
             ) => Version::THIRD,
+            LogCommand::Member(MemberCommand::SwitchingOver { .. }) => Feature::MigrationChecks.since(),
             LogCommand::Member(MemberCommand::Host(_)) => Feature::HostReports.since(),
             LogCommand::Member(MemberCommand::Leftovers(_) | MemberCommand::StopOverdue { .. }) => {
                 Feature::StopConfirmation.since()
@@ -229,6 +230,13 @@ pub enum MemberCommand {
         node: NodeId,
         incarnation: Incarnation,
         description: Description,
+    },
+    /// The source asks to begin the last step of a migration, whose result it reports as `MemoryCopied` (policies 31.8).
+    SwitchingOver {
+        node: NodeId,
+        incarnation: Incarnation,
+        resource: ResourceId,
+        attempt: Attempt,
     },
     /// Copying a virtual machine's memory to the target of its group's move has finished or failed (policies 31).
     /// Requires functional level 2.

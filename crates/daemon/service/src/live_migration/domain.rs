@@ -2,17 +2,17 @@
 //! through the link between the services, and sends the memory the same way.
 //!
 //! libvirt would complete the migration by itself. So the source holds back its last request, which lets the target
-//! keep the domain, until the cluster takes the resource offline. If the link closes before that, the target discards
+//! keep the domain, until the move can no longer be cancelled. If the link closes before that, the target discards
 //! the domain and the source resumes it.
 
 use super::LiveMigrations;
 use super::error::MigrationError;
 use crate::peers::tunnel;
 use bytes::{Bytes, BytesMut};
-use cluster_state::runtime::{Migration, ResourceRuntime};
+use cluster_state::runtime::Migration;
 use libvirt::migration::{DAEMON_SOCKETS, Stage, StageFile};
 use libvirt::{ChildProcesses, Definition, Partition, Virsh, rpc};
-use model::{Attempt, ResourceId, ResourceState, Value};
+use model::{Attempt, ResourceId, Value};
 use peer_proto::peer::MachineFrame;
 use resource_schema::Start;
 use resource_schema::types::libvirt_domain::{DOMAIN_XML, LIBVIRT_DOMAIN};
@@ -83,9 +83,7 @@ impl LiveMigrations {
         let mut migrating = pin!(virsh.migrate(&at_target, &socket, &file));
         let switch_over = async {
             stage.0.set(Stage::Switchover)?;
-            self.report_copy_result(id, migration, "").await;
-            let is_stopping = |runtime: &ResourceRuntime| runtime.state == ResourceState::OfflinePending;
-            self.wait_until(|state| state.resource_runtime(id).is_some_and(is_stopping)).await;
+            self.begin_switchover(id, migration).await;
             Ok(())
         };
         let migrated = tokio::select! {
@@ -98,6 +96,7 @@ impl LiveMigrations {
         drop(std::fs::remove_file(&socket));
         migrated?;
         stage.0.set(Stage::HandedOver)?;
+        self.report_copy_result(id, migration, "").await;
         pending().await
     }
 

@@ -1,5 +1,5 @@
 //! Source side of a live migration. QEMU copies the memory while the machine runs, pauses the machine when little is
-//! left, and waits. Once the cluster takes the resource offline, the rest is copied. The resource host observes the
+//! left, and waits. Once the move can no longer be cancelled, the rest is copied. The resource host observes the
 //! outcome and reports it.
 
 use super::error::MigrationError;
@@ -14,7 +14,7 @@ use cluster_state::State;
 use cluster_state::command::MemberCommand;
 use cluster_state::runtime::{Migration, MigrationStage, ResourceRuntime};
 use libvirt::migration::Stage;
-use model::{ResourceId, ResourceState};
+use model::{Feature, ResourceId, ResourceState};
 use peer_proto::peer::MachineFrame;
 use resource_host::qmp::QmpConnection;
 use resource_types::MACHINE_MEMORY;
@@ -26,7 +26,7 @@ use std::os::unix::fs::PermissionsExt;
 use std::time::Duration;
 use tokio::net::UnixListener;
 use tokio::sync::mpsc;
-use tokio::time::{Instant, sleep, timeout};
+use tokio::time::{sleep, timeout};
 use tokio_stream::wrappers::ReceiverStream;
 use tonic::Streaming;
 
@@ -66,7 +66,10 @@ impl LiveMigrations {
             tries += 1;
             let (to, why) = (migration.to, problem.to_string());
             tracing::warn!(resource = %id, %to, tries, "cannot copy the memory of a virtual machine: {why}");
-            if problem.is_permanent() || tries == ATTEMPTS_MAX {
+            if self.stage(id, migration) == Some(MigrationStage::SwitchingOver) {
+                let why = if self.can_stay(id, migration).await { &why } else { "" };
+                self.report_copy_result(id, migration, why).await;
+            } else if problem.is_permanent() || tries == ATTEMPTS_MAX {
                 self.report_copy_result(id, migration, &why).await;
             }
             tokio::select! {
@@ -78,8 +81,7 @@ impl LiveMigrations {
     }
 
     async fn wait_for_end(&self, id: ResourceId, migration: Migration) {
-        let is_other = |now: Migration| now.attempt != migration.attempt || now.to != migration.to;
-        self.wait_until(|state| state.migration(id).is_none_or(is_other)).await;
+        self.wait_until(|state| stage_in(state, id, migration).is_none()).await;
     }
 
     /// Returns when the target has been down for longer than a restart of its service takes.
@@ -88,21 +90,32 @@ impl LiveMigrations {
         loop {
             self.wait_until(is_down).await;
             let is_back = timeout(TARGET_DOWN_TIMEOUT, self.wait_until(|state| !is_down(state))).await.is_ok();
-            if !is_back && self.is_copying(id, migration) {
+            if !is_back && self.stage(id, migration) == Some(MigrationStage::Copying) {
                 return MigrationError::TargetDown;
             }
         }
     }
 
-    fn is_copying(&self, id: ResourceId, migration: Migration) -> bool {
-        let copying = Migration { stage: MigrationStage::Copying, ..migration };
-        self.api.router.latest.get().state.migration(id) == Some(copying)
+    fn stage(&self, id: ResourceId, migration: Migration) -> Option<MigrationStage> {
+        stage_in(&self.api.router.latest.get().state, id, migration)
+    }
+
+    /// Returns false if an interrupted switchover may have succeeded. The resource host then finds that out.
+    async fn can_stay(&self, id: ResourceId, migration: Migration) -> bool {
+        if self.api.router.latest.get().state.next_start_spec(id).as_ref().is_some_and(domain::is_domain) {
+            return self.stage_file(id, migration.attempt).get() != Some(Stage::HandedOver);
+        }
+        let Ok(mut qmp) = connect_qmp(&self.socket_directory(id)).await else { return false };
+        matches!(timeout(SWITCHOVER_TIMEOUT, completion(&mut qmp)).await, Ok(Err(_)))
     }
 
     async fn copy(&self, id: ResourceId, migration: Migration) -> Result<Infallible, MigrationError> {
-        if !self.is_copying(id, migration) {
-            // The connection was lost during the switchover. The resource host shuts the machine down.
-            return pending().await;
+        match self.stage(id, migration) {
+            Some(MigrationStage::Copying) => {}
+            // The previous service process has begun it.
+            Some(MigrationStage::SwitchingOver) => return Err(MigrationError::ConnectionLost),
+            // The resource host hands the machine over, or shuts it down.
+            _ => return pending().await,
         }
         self.wait_until(|state| state.active_incarnation(migration.to).is_some()).await;
         let start = self.api.router.latest.get().state.next_start_spec(id);
@@ -172,37 +185,77 @@ impl LiveMigrations {
             }
             sleep(POLL_INTERVAL).await;
         }
-        // Confirm first: once the cluster is notified, a lost connection shuts the machine down.
+        // Confirm first, because a switchover that fails is not tried again.
         stream.confirm().await?;
-        self.report_copy_result(id, migration, "").await;
-        let is_stopping = |runtime: &ResourceRuntime| runtime.state == ResourceState::OfflinePending;
-        self.wait_until(|state| state.resource_runtime(id).is_some_and(is_stopping)).await;
+        self.begin_switchover(id, migration).await;
         qmp.execute(CONTINUE).await.map_err(MigrationError::qmp)?;
-        let started_at = Instant::now();
-        while started_at.elapsed() < SWITCHOVER_TIMEOUT {
-            match status(qmp).await {
-                Ok(status) if status != "completed" => sleep(POLL_INTERVAL).await,
-                Err(problem) if !problem.is_permanent() => return Err(problem),
-                // QEMU has finished or exited; the resource host takes over from here.
-                _ => return pending().await,
-            }
-        }
-        Err(MigrationError::SwitchoverTimedOut)
+        timeout(SWITCHOVER_TIMEOUT, completion(qmp)).await.map_err(|_| MigrationError::SwitchoverTimedOut)??;
+        self.report_copy_result(id, migration, "").await;
+        pending().await
     }
 
-    /// Reports the result of the copy to the cluster, and retries until the state reflects it.
-    pub(super) async fn report_copy_result(&self, id: ResourceId, migration: Migration, problem: &str) {
-        while self.is_copying(id, migration) {
-            let command = MemberCommand::MemoryCopied {
-                node: self.api.me(),
+    /// Returns when the move can no longer be cancelled, so that the machine may leave this node.
+    pub(super) async fn begin_switchover(&self, id: ResourceId, migration: Migration) {
+        let (published, node, feature) = (self.api.router.latest.get(), self.api.me(), Feature::MigrationChecks);
+        // An older host takes a domain that leaves while it is online for a failure.
+        if published.state.supports(feature)
+            && published.state.host_of(node).is_some_and(|host| host.version >= feature.since())
+        {
+            let command = MemberCommand::SwitchingOver {
+                node,
                 incarnation: self.api.incarnation,
                 resource: id,
                 attempt: migration.attempt,
-                problem: problem.to_owned(),
             };
-            drop(self.api.router.execute(new_request_id().into(), command.into()).await);
-            let is_over = || !self.is_copying(id, migration);
-            drop(timeout(RETRY_INTERVAL, self.wait_until(|_| is_over())).await);
+            self.propose_while(id, migration, command, |stage| stage == MigrationStage::Copying).await;
+            return self
+                .wait_until(|state| stage_in(state, id, migration) == Some(MigrationStage::SwitchingOver))
+                .await;
+        }
+        self.report_copy_result(id, migration, "").await;
+        let is_stopping = |runtime: &ResourceRuntime| runtime.state == ResourceState::OfflinePending;
+        self.wait_until(|state| state.resource_runtime(id).is_some_and(is_stopping)).await;
+    }
+
+    /// Reports the result of the copy, unless the cluster has one.
+    pub(super) async fn report_copy_result(&self, id: ResourceId, migration: Migration, problem: &str) {
+        let command = MemberCommand::MemoryCopied {
+            node: self.api.me(),
+            incarnation: self.api.incarnation,
+            resource: id,
+            attempt: migration.attempt,
+            problem: problem.to_owned(),
+        };
+        self.propose_while(id, migration, command, MigrationStage::awaits_result).await;
+    }
+
+    async fn propose_while(
+        &self,
+        id: ResourceId,
+        migration: Migration,
+        command: MemberCommand,
+        is_due: fn(MigrationStage) -> bool,
+    ) {
+        let is_due = || self.stage(id, migration).is_some_and(is_due);
+        while is_due() {
+            drop(self.api.router.execute(new_request_id().into(), command.clone().into()).await);
+            drop(timeout(RETRY_INTERVAL, self.wait_until(|_| !is_due())).await);
+        }
+    }
+}
+
+/// Returns `None` if this migration has ended.
+fn stage_in(state: &State, id: ResourceId, migration: Migration) -> Option<MigrationStage> {
+    state.migration(id).filter(|now| (now.attempt, now.to) == (migration.attempt, migration.to)).map(|now| now.stage)
+}
+
+/// Waits until QEMU has finished the migration or exited, which the resource host tells apart.
+async fn completion(qmp: &mut QmpConnection) -> Result<(), MigrationError> {
+    loop {
+        match status(qmp).await {
+            Ok(status) if status != "completed" => sleep(POLL_INTERVAL).await,
+            Err(problem) if !problem.is_permanent() => return Err(problem),
+            _ => return Ok(()),
         }
     }
 }

@@ -172,6 +172,7 @@ fn allowed_origin(command: &LogCommand) -> AllowedOrigin {
             | MemberCommand::Described { node, .. }
             | MemberCommand::MissingVolumes { node, .. }
             | MemberCommand::MemoryCopied { node, .. }
+            | MemberCommand::SwitchingOver { node, .. }
             | MemberCommand::Digest { node, .. },
         ) => AllowedOrigin::Node(*node),
         LogCommand::Member(MemberCommand::Rejoin(rejoin)) => AllowedOrigin::Node(rejoin.node),

@@ -224,3 +224,17 @@ fn migration_restarts_when_receiver_dies() {
     vm.wait_for_receiver(2);
     vm.finish_migration();
 }
+
+#[test]
+fn vm_keeps_running_when_the_last_step_fails() {
+    let dir = tempfile::tempdir().unwrap();
+    let vm = Vm::start(dir.path(), Lease::Long);
+    let initial = vm.wait_for_progress();
+    std::fs::write(vm.file("incompatible"), "").unwrap();
+    let refusal = vm.dev.refused(&["group", "move", "Mail", "n2"]).to_string();
+    assert!(refusal.contains("cannot be live-migrated"), "{refusal}");
+    assert_eq!(vm.wait_for_progress().pid, initial.pid);
+    std::fs::rename(vm.file("incompatible"), vm.file("slow")).unwrap();
+    vm.dev.json(&["--no-wait", "group", "move", "Mail", "n2"]);
+    vm.finish_migration();
+}

@@ -21,6 +21,7 @@ use model::Win32Code;
 use monitoring::Observer;
 use resource_schema::types::libvirt_domain::DOMAIN_XML;
 use resource_schema::types::virtual_machine::TERMINATE_DELAY;
+use std::cell::Cell;
 use std::rc::Rc;
 use std::time::Duration;
 
@@ -45,6 +46,7 @@ struct LibvirtDomain {
     cgroups: Vec<Rc<dyn HeldCgroup>>,
     /// The domain comes by live migration, and has not been resumed yet.
     is_incoming: bool,
+    empty_since: Cell<Option<Stopwatch>>,
     observer: Observer,
 }
 
@@ -135,6 +137,21 @@ impl LibvirtDomain {
         if self.is_populated() { Ok(()) } else { Err(self.ended()) }
     }
 
+    /// A domain that has migrated has no QEMU before the command to go offline arrives.
+    fn has_ended(&self, context: &Context) -> bool {
+        if self.is_populated() {
+            self.empty_since.set(None);
+            return false;
+        }
+        let since = self.empty_since.get().unwrap_or_else(Stopwatch::start);
+        self.empty_since.set(Some(since));
+        let limit = match stage_file(context).get() {
+            Some(Stage::Switchover | Stage::HandedOver) => SWITCHOVER_TIMEOUT,
+            _ => Duration::ZERO,
+        };
+        since.elapsed() >= limit
+    }
+
     fn ended(&self) -> Failure {
         let name = self.definition().name();
         failed(format!(
@@ -143,7 +160,12 @@ impl LibvirtDomain {
     }
 
     async fn check(&mut self, context: &Context, is_thorough: bool) -> Result<(), Failure> {
-        self.check_running()?;
+        if self.has_ended(context) {
+            return Err(self.ended());
+        }
+        if !self.is_populated() {
+            return Ok(());
+        }
         let definition = self.definition().clone();
         if is_thorough {
             self.observer.compare_definition(context, &definition).await;
@@ -159,11 +181,7 @@ impl LibvirtDomain {
             if self.is_incoming && (has_run && !is_populated || stage.get() != Some(Stage::Incoming)) {
                 return failed("it was cancelled, or the QEMU that received it has ended");
             }
-            if has_run && !is_populated {
-                // A domain that has migrated can end just before the command to go offline arrives.
-                if matches!(stage.get(), Some(Stage::Switchover | Stage::HandedOver)) {
-                    context.processes().sleep(COMMAND_TIMEOUT).await;
-                }
+            if has_run && self.has_ended(context) {
                 return self.ended();
             }
             has_run |= is_populated;

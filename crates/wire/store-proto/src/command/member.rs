@@ -82,6 +82,9 @@ fn variant_to_wire(command: &MemberCommand) -> Wire {
         MemberCommand::MemoryCopied { node, incarnation, resource, attempt, problem } => {
             Wire::MemoryCopied(memory_copied_to_wire(*node, *incarnation, *resource, *attempt, problem))
         }
+        MemberCommand::SwitchingOver { node, incarnation, resource, attempt } => {
+            Wire::SwitchingOver(memory_copied_to_wire(*node, *incarnation, *resource, *attempt, ""))
+        }
         MemberCommand::Evict { node } => Wire::Evict(node.clone()),
         MemberCommand::WitnessLatency { ms } => Wire::WitnessLatencyMs(*ms),
         MemberCommand::Rejoin(rejoin) => Wire::Rejoin(rejoin_to_wire(rejoin)),
@@ -193,6 +196,7 @@ pub(super) fn from_wire(command: wire::NodeCommand) -> Result<LogCommand, Decode
         Wire::RanBeside(report) => ran_beside_from_wire(report)?,
         Wire::Described(report) => described_from_wire(report)?,
         Wire::MemoryCopied(report) => memory_copied_from_wire(report)?,
+        Wire::SwitchingOver(report) => switching_over_from_wire(&report)?,
         Wire::MissingVolumes(report) => missing_volumes_from_wire(report)?,
         Wire::Evict(node) => MemberCommand::Evict { node },
         Wire::WitnessLatencyMs(ms) => MemberCommand::WitnessLatency { ms },
@@ -317,6 +321,15 @@ fn memory_copied_from_wire(report: MemoryCopied) -> Result<MemberCommand, Decode
         resource: ResourceId(decode_guid(&report.resource, "memory_copied.resource")?),
         attempt: Attempt(report.attempt),
         problem: report.problem,
+    })
+}
+
+fn switching_over_from_wire(report: &MemoryCopied) -> Result<MemberCommand, DecodeError> {
+    Ok(MemberCommand::SwitchingOver {
+        node: NodeId(report.node),
+        incarnation: Incarnation(report.incarnation),
+        resource: ResourceId(decode_guid(&report.resource, "switching_over.resource")?),
+        attempt: Attempt(report.attempt),
     })
 }
 

@@ -764,6 +764,8 @@ pub enum MigrationStage {
     Copying = 0,
     Copied = 1,
     HandedOver = 2,
+    /// From functional level 4 on.
+    SwitchingOver = 3,
 }
 impl MigrationStage {
     /// String value of the enum field names used in the ProtoBuf definition.
@@ -775,6 +777,7 @@ impl MigrationStage {
             Self::Copying => "MIGRATION_STAGE_COPYING",
             Self::Copied => "MIGRATION_STAGE_COPIED",
             Self::HandedOver => "MIGRATION_STAGE_HANDED_OVER",
+            Self::SwitchingOver => "MIGRATION_STAGE_SWITCHING_OVER",
         }
     }
     /// Creates an enum from field names used in the ProtoBuf definition.
@@ -783,6 +786,7 @@ impl MigrationStage {
             "MIGRATION_STAGE_COPYING" => Some(Self::Copying),
             "MIGRATION_STAGE_COPIED" => Some(Self::Copied),
             "MIGRATION_STAGE_HANDED_OVER" => Some(Self::HandedOver),
+            "MIGRATION_STAGE_SWITCHING_OVER" => Some(Self::SwitchingOver),
             _ => None,
         }
     }

@@ -96,6 +96,7 @@ pub(super) fn quarantine_from_wire(quarantine: wire::Quarantine) -> Quarantine {
 pub(super) fn migration_to_wire((id, migration): (&ResourceId, &Migration)) -> wire::Migration {
     let stage = match migration.stage {
         MigrationStage::Copying => wire::MigrationStage::Copying,
+        MigrationStage::SwitchingOver => wire::MigrationStage::SwitchingOver,
         MigrationStage::Copied => wire::MigrationStage::Copied,
         MigrationStage::HandedOver => wire::MigrationStage::HandedOver,
     };
@@ -106,6 +107,7 @@ pub(super) fn migration_to_wire((id, migration): (&ResourceId, &Migration)) -> w
 pub(super) fn migration_from_wire(migration: wire::Migration) -> Result<(ResourceId, Migration), DecodeError> {
     let stage = match wire::MigrationStage::try_from(migration.stage) {
         Ok(wire::MigrationStage::Copying) => MigrationStage::Copying,
+        Ok(wire::MigrationStage::SwitchingOver) => MigrationStage::SwitchingOver,
         Ok(wire::MigrationStage::Copied) => MigrationStage::Copied,
         Ok(wire::MigrationStage::HandedOver) => MigrationStage::HandedOver,
         Err(_) => return Err(DecodeError::Invalid("migration.stage")),

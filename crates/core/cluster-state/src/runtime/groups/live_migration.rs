@@ -32,13 +32,22 @@ pub struct Migration {
 pub enum MigrationStage {
     /// Memory is being copied while the machine runs.
     Copying,
-    /// The machine is paused, and its `offline` transfers the rest.
+    /// The machine is paused while the rest is transferred. It is still online, so it can stay if that fails.
+    SwitchingOver,
+    /// The machine goes offline. Without the previous stage, the rest is transferred meanwhile.
     Copied,
     /// Nothing is left on the source, and the target has the entire state.
     HandedOver,
 }
 
-use MigrationStage::{Copied, Copying, HandedOver};
+use MigrationStage::{Copied, Copying, HandedOver, SwitchingOver};
+
+impl MigrationStage {
+    /// Returns whether the source has yet to report the result of the copy.
+    pub fn awaits_result(self) -> bool {
+        matches!(self, Copying | SwitchingOver)
+    }
+}
 
 impl Apply<'_> {
     /// Starts a migration for a new move, replacing any earlier one. Only a single machine is migrated: with several,
@@ -69,33 +78,37 @@ impl Apply<'_> {
         }
     }
 
-    /// Handles the end of the memory copy. If the target can no longer accept the group, the move is abandoned. So it is
+    /// Handles a report of the source. If the target can no longer accept the group, the move is abandoned. So it is
     /// if the copy failed, unless the machine has to leave.
-    pub(crate) fn memory_copied(
+    pub(crate) fn advance_migration(
         &mut self,
         node: NodeId,
         incarnation: Incarnation,
         resource: ResourceId,
         attempt: Attempt,
-        problem: &str,
+        reached: Result<MigrationStage, &str>,
     ) -> Result<Reply, Refused> {
         let is_active = self.state.active_incarnation(node) == Some(incarnation);
         let Some((owner, migration)) = self.state.migration_from(resource) else { return Ok(Reply::Done) };
-        if !is_active || owner != node || migration.attempt != attempt || migration.stage != Copying {
+        if !is_active || owner != node || migration.attempt != attempt || !migration.stage.awaits_result() {
             return Ok(Reply::Done);
         }
         let group = self.state.config.resource(resource).group;
         self.dirty.insert(group);
         let moving = self.state.group(group).moving;
         let gone = moving.and_then(|moving| Some((moving.to, self.state.target_obstacle(group, moving)?)));
-        if let Some((to, obstacle)) = gone {
+        let can_stay = migration.stage == Copying || reached.is_err();
+        if let Some((to, obstacle)) = gone.filter(|_| can_stay) {
             self.abandon_move(group, to, &obstacle, Vec::new());
             return Ok(Reply::Done);
         }
-        if problem.is_empty() {
-            self.state.runtime.migrations.insert(resource, Migration { stage: Copied, ..migration });
-            return Ok(Reply::Done);
-        }
+        let problem = match reached {
+            Ok(stage) => {
+                self.state.runtime.migrations.insert(resource, Migration { stage, ..migration });
+                return Ok(Reply::Done);
+            }
+            Err(problem) => problem,
+        };
         self.state.runtime.migrations.remove(&resource);
         let (name, to) = (name_of_resource(self.state, resource), name_of_node(self.state, migration.to));
         let why = Message::from_text(problem).without_full_stop();
@@ -275,7 +288,7 @@ impl State {
     /// Returns whether the group keeps running on its owner because a machine's memory is being copied to the target.
     pub(crate) fn is_being_copied(&self, group: GroupId) -> bool {
         let is_copied = |resource: &ResourceId| {
-            let found = self.migration_from(*resource).is_some_and(|(_, migration)| migration.stage == Copying);
+            let found = self.migration_from(*resource).is_some_and(|(_, migration)| migration.stage.awaits_result());
             found && self.resource(*resource).state == ResourceState::Online
         };
         !self.runtime.migrations.is_empty() && self.resources_of(group).iter().any(is_copied)
@@ -284,7 +297,7 @@ impl State {
     /// Returns the machines whose memory is being copied, each with its source node.
     pub(crate) fn memory_copies(&self) -> Vec<(NodeId, ResourceId, Attempt)> {
         let found = self.runtime.migrations.keys().filter_map(|id| Some((*id, self.migration_from(*id)?)));
-        let copying = found.filter(|(_, (_, migration))| migration.stage == Copying);
+        let copying = found.filter(|(_, (_, migration))| migration.stage.awaits_result());
         copying.map(|(id, (owner, migration))| (owner, id, migration.attempt)).collect()
     }
 
@@ -297,6 +310,10 @@ impl State {
         let is_between = |resource: &ResourceId| {
             let (migration, runtime) = (self.runtime.migrations.get(resource), self.resource(*resource));
             match migration.filter(|migration| migration.attempt == runtime.attempt).map(|migration| migration.stage) {
+                // The machine may be on its target already while its dependents still stop.
+                Some(SwitchingOver | Copied) if self.supports(Feature::MigrationChecks) => {
+                    self.migration(*resource).is_some()
+                }
                 Some(Copied) => runtime.state == ResourceState::OfflinePending,
                 stage => stage == Some(HandedOver),
             }

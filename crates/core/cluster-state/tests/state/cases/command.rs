@@ -142,6 +142,7 @@ fn node(world: &mut World, tokens: &mut Tokens) -> Parsed<LogCommand> {
         "stop-overdue" => MemberCommand::StopOverdue { node: world.node(&name)? },
         "describes" => descriptions::describes(world, world.node(&name)?, tokens)?,
         "ran-beside" => services::ran_beside(world, world.node(&name)?, tokens)?,
+        "switches-over" => services::switching_over(world, world.node(&name)?, tokens)?,
         "copied" => services::memory_copied(world, world.node(&name)?, tokens)?,
         "checks" => node_checks::results(world, world.node(&name)?, tokens),
         "replica" => super::replicas::command(world, world.node(&name)?, tokens)?,

@@ -24,3 +24,10 @@ pub(crate) fn memory_copied(world: &World, node: NodeId, tokens: &mut Tokens) ->
     let problem = tokens.try_next().unwrap_or_default();
     Ok(MemberCommand::MemoryCopied { node, incarnation, resource, attempt, problem })
 }
+
+/// `switches-over RESOURCE`: the last step of a migration begins.
+pub(crate) fn switching_over(world: &World, node: NodeId, tokens: &mut Tokens) -> Result<MemberCommand, CaseError> {
+    let resource = world.resource(&tokens.next("a resource")?)?;
+    let attempt = world.state.resource_runtime(resource).map(|runtime| runtime.attempt).unwrap_or_default();
+    Ok(MemberCommand::SwitchingOver { node, incarnation: world.incarnation(node, false), resource, attempt })
+}

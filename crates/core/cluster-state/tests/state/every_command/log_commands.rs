@@ -63,6 +63,7 @@ impl Generator<'_> {
             1 => RanOutsideCluster { node, incarnation, resource, service: self.text() },
             2 => Described { node, incarnation, description: self.description(resource, attempt) },
             3 => MemoryCopied { node, incarnation, resource, attempt, problem: self.pick(["", "", "no route"]).into() },
+            2 => SwitchingOver { node, incarnation, resource, attempt },
             1 => MissingVolumes { node, incarnation, missing: self.some(|this| (this.resource_id(), this.text())) },
             3 => Evict { node: self.name(ObjectKind::Node) },
             1 => WitnessLatency { ms: self.number() },

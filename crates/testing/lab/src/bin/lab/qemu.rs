@@ -4,7 +4,7 @@
 //! The guest appends a line with its count, pid and time to the file given by `-serial file:PATH`. Marker files next to
 //! that file inject faults: `refuse` rejects incoming migrations, and `slow` stalls the memory copy. While stalled, the
 //! source sends nothing, so it does not notice a lost connection. Every process that has received the memory appends
-//! its pid to `receivers`.
+//! its pid to `receivers`. With `incompatible`, the target fails in the last step.
 
 use serde_json::{Value as Json, json};
 use std::fs::File;
@@ -199,6 +199,9 @@ impl Machine {
         append(&self.serial.with_file_name("receivers"))?.write_all(format!("{}\n", process::id()).as_bytes())?;
         let mut count = String::new();
         source.read_line(&mut count)?;
+        if self.serial.with_file_name("incompatible").exists() {
+            return Err(io::ErrorKind::InvalidData.into());
+        }
         let mut state = self.state();
         (state.count, state.status) = (count.trim().parse().map_err(io::Error::other)?, "paused");
         // The guest is complete here, so it survives even if the source is already gone.

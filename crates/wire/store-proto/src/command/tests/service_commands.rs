@@ -17,7 +17,10 @@ pub(super) fn memory_copied() -> impl Strategy<Value = MemberCommand> {
     let fields = (node_id(), incarnation(), resource_id(), any::<u64>(), text());
     fields.prop_map(|(node, incarnation, resource, attempt, problem)| {
         let attempt = Attempt(attempt);
-        MemberCommand::MemoryCopied { node, incarnation, resource, attempt, problem }
+        match attempt.0 % 2 {
+            0 => MemberCommand::MemoryCopied { node, incarnation, resource, attempt, problem },
+            _ => MemberCommand::SwitchingOver { node, incarnation, resource, attempt },
+        }
     })
 }
 
