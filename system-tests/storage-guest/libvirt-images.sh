@@ -51,7 +51,44 @@ snapshot() {
     must resource restart mail
     uses mail mail.raw
     counts 4
+
+    begin "a cluster that has forgotten a snapshot does not start the old image"
+    ask domain show mail >/q/mail.xml
+    virsh_of mail snapshot-create-as --no-metadata --disk-only --diskspec "hda,file=$VOLUME/later.qcow2" || fail "no snapshot"
     must group offline mail
+    at 2 domain set mail /q/mail.xml --reset-images || fail "the record cannot be reset"
+    rejects "has been replaced by" group online mail
+    must group offline mail
+    on 3 rm "$disk.replaced-by"
+    must group online mail
+    counts 5
+    must group offline mail
+}
+
+listed() {
+    begin "libvirt lists snapshots after a power loss, and reverts to them"
+    on 1 qemu-img create -q -f qcow2 $VOLUME/crm.qcow2 1M
+    define 1 crm $VOLUME/crm.qcow2
+    on 1 sh -c "virsh dumpxml crm | sed s/raw/qcow2/ >/q/crm.xml && virsh -q define /q/crm.xml"
+    take_over crm
+    virsh_of crm snapshot-create-as old || fail "no snapshot"
+    then_power_loss crm snapshot-create-as crm new
+    await 180 "it runs elsewhere" is_online crm != n1
+    recovers
+    [ "$(virsh_of crm snapshot-current --name)" = new ] || fail "the snapshots are lost: $(ask resource log crm)"
+    virsh_of crm snapshot-revert old || fail "it cannot be reverted"
+    qemu=$(qemu_of "$(number_of_owner crm)" crm)
+    virsh_of crm snapshot-delete old --children || fail "the snapshots cannot be deleted"
+    virsh_of crm checkpoint-create-as nightly || fail "no checkpoint"
+    await 60 "the checkpoint is stored" sh -c "quorate --cluster /q/n2/quorate.sock -o json resource properties crm --private | grep nightly"
+    has_ended "$qemu" && fail "the revert has counted as a failure"
+
+    begin "a checkpoint outlasts a migration, and the release of the domain"
+    must group move crm n1
+    virsh_of crm checkpoint-list --name | grep nightly || fail "the checkpoint is lost: $(ask resource log crm)"
+    must group offline crm
+    at 2 domain release crm || fail "crm is not released"
+    on 2 virsh checkpoint-list crm --name | grep nightly || fail "the released domain has no checkpoint"
 }
 
 block_copy() {
@@ -122,4 +159,4 @@ mkfs.xfs -q /dev/sda
 must volume add "$id"
 must volume move Volume1 n3
 await 120 "every node has the volume" has_everywhere
-run_steps snapshot block_copy aliases health
+run_steps snapshot listed block_copy aliases health

@@ -12,13 +12,15 @@ mod error;
 pub mod migration;
 mod partition;
 mod programs;
+pub mod replaced_images;
 pub mod rpc;
+pub mod snapshots;
 pub mod status;
 pub mod storage;
 pub mod tpm;
 mod virsh;
 
-pub use definition::{Definition, ImageRecord, Purpose, StorageUse};
+pub use definition::{Definition, ImageRecord, Purpose, Snapshot, StorageUse};
 pub use error::Error;
 pub use partition::Partition;
 pub use programs::{ChildProcesses, Programs};

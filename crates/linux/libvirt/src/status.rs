@@ -57,8 +57,9 @@ impl Drop for PendingOpen {
     }
 }
 
-/// Starts a thread that calls `before_write` whenever libvirt is about to replace a status. It must not block.
-pub fn watch(before_write: impl Fn(PendingOpen) + Send + 'static) -> io::Result<()> {
+/// Starts a thread that calls `before_write` with a domain's name when libvirt is about to replace its status. That
+/// must not block.
+pub fn watch(before_write: impl Fn(String, PendingOpen) + Send + 'static) -> io::Result<()> {
     let directory = File::open(DIRECTORY)?;
     let flags = EventFFlags::O_RDONLY | EventFFlags::O_CLOEXEC | EventFFlags::O_NONBLOCK;
     let group = Arc::new(Fanotify::init(InitFlags::FAN_CLASS_CONTENT | InitFlags::FAN_CLOEXEC, flags)?);
@@ -73,8 +74,9 @@ pub fn watch(before_write: impl Fn(PendingOpen) + Send + 'static) -> io::Result<
             for open in events.into_iter().flatten().map(|event| PendingOpen(Arc::clone(&group), event)) {
                 let path =
                     open.1.fd().and_then(|file| fs::read_link(format!("/proc/self/fd/{}", file.as_raw_fd())).ok());
-                if path.is_some_and(|path| path.extension().is_some_and(|end| end == "new")) {
-                    before_write(open);
+                if let Some(name) = path.as_ref().and_then(|path| path.file_name()?.to_str()?.strip_suffix(".xml.new"))
+                {
+                    before_write(name.into(), open);
                 }
             }
         }

@@ -1,6 +1,6 @@
 //! The commands of `virsh` that the cluster uses. They all go to the system instance of the QEMU driver.
 
-use crate::{Definition, Error, Programs};
+use crate::{Definition, Error, Partition, Programs, Snapshot};
 use std::fs::OpenOptions;
 use std::io::Write;
 use std::os::unix::fs::OpenOptionsExt;
@@ -152,6 +152,23 @@ impl<P: Programs> Virsh<P> {
 
     pub async fn define(&self, definition: &Definition, file: &Path) -> Result<(), Error> {
         self.run_with_file(&["define"], file, definition.xml()).await
+    }
+
+    /// Makes libvirt list a snapshot or checkpoint that the cluster has kept. Changes no image.
+    pub async fn redefine(
+        &self,
+        stored: &str,
+        domain: &Definition,
+        partition: Option<&Partition>,
+        file: &Path,
+    ) -> Result<(), Error> {
+        let snapshot = Snapshot::parse(stored)?;
+        let command = if snapshot.is_checkpoint { "checkpoint-create" } else { "snapshot-create" };
+        let mut arguments = vec![command, domain.uuid(), "--redefine"];
+        arguments.extend((snapshot.is_current && !snapshot.is_checkpoint).then_some("--current"));
+        arguments.push("--xmlfile");
+        let defined = self.run_with_file(&arguments, file, &snapshot.to_defined(domain, partition)?).await;
+        defined.map_err(|why| Error::Failed(format!("libvirt no longer lists the snapshot {}: {why}", snapshot.name)))
     }
 
     pub async fn enable_autostart(&self, domain: &str) -> Result<(), Error> {

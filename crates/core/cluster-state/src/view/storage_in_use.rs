@@ -9,7 +9,12 @@ use resource_schema::{DISK_ID, PHYSICAL_DISK, VIRTUAL_MACHINE};
 
 impl State {
     pub fn storage_in_use(&self, resource: ResourceId) -> &[String] {
-        let record = self.explicit_private(resource, STORAGE_IN_USE.name);
+        self.recorded_list(resource, STORAGE_IN_USE.name)
+    }
+
+    /// Returns a property in which the owner describes the storage of a resource.
+    pub fn recorded_list(&self, resource: ResourceId, name: &str) -> &[String] {
+        let record = self.explicit_private(resource, name);
         record.filter(|_| self.supports(Feature::StorageInUse)).map_or(&[], Value::texts)
     }
 

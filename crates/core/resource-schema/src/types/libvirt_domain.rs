@@ -6,13 +6,14 @@ use crate::health_properties::{HEALTH_CHECK, HEALTH_CHECK_TIMEOUT};
 use crate::leftover::{Leftover, LeftoverRule};
 use crate::storage_in_use::STORAGE_IN_USE;
 use model::property::Range::Any;
-use model::property::row::{dword, text};
+use model::property::row::{dword, list, text};
 
 pub const TYPE: BuiltInType = BuiltInType {
     private: &[
         text(DOMAIN_XML, "the definition of the domain; `quorate domain set` checks and changes it").required(),
         HEALTH_CHECK,
         HEALTH_CHECK_TIMEOUT,
+        list(SNAPSHOTS, "its snapshots and checkpoints, which libvirt gets back at each start").read_only().since(4),
         STORAGE_IN_USE,
         dword(
             TERMINATE_DELAY,
@@ -33,6 +34,7 @@ pub const TYPE: BuiltInType = BuiltInType {
 /// The name of the type.
 pub const LIBVIRT_DOMAIN: &str = "Libvirt Domain";
 pub const DOMAIN_XML: &str = "DomainXml";
+pub const SNAPSHOTS: &str = "Snapshots";
 pub const TPM_STATE: &str = "TpmState";
 
 /// The check of `quorate validate` that finds a domain of the cluster defined in the libvirt of a node.

@@ -6,7 +6,7 @@ use crate::cluster_disks;
 use block_device::{ActiveVolume, Machine, Mount, Stack};
 use cluster_state::State;
 use model::{Attempt, ResourceId, ResourceState};
-use resource_schema::storage_in_use::{DISK, SETTING, VOLUME, is_for};
+use resource_schema::storage_in_use::{DISK, SETTING, STORAGE_IN_USE, VOLUME, is_for};
 use resource_schema::types::virtual_machine::IMAGE;
 use resource_schema::{DISK_ID, MOUNT_POINTS, PHYSICAL_DISK, VIRTUAL_MACHINE};
 use std::collections::BTreeMap;
@@ -42,7 +42,7 @@ pub(super) async fn watch(api: &ClientApi) {
         let pause = (PAUSE + started.elapsed() * 20).min(POLL_INTERVAL);
         known = returned;
         for ((resource, attempt), record) in records {
-            store(api, resource, attempt, record).await;
+            store(api, resource, attempt, &[(STORAGE_IN_USE.name, record)]).await;
         }
         sleep(pause).await;
         if timeout(POLL_INTERVAL, latest.changed()).await == Ok(false) {

@@ -1,92 +1,150 @@
-//! Records the images of libvirt domains before libvirt goes on (docs/decisions/0024-libvirt.md).
+//! Records the images and snapshots of libvirt domains before libvirt goes on (docs/decisions/0024-libvirt.md).
 
 use super::{Owned, POLL_INTERVAL, store};
 use crate::api_handle::ClientApi;
 use block_device::Machine;
 use cluster_state::State;
-use libvirt::status::{self, Status};
-use libvirt::{Definition, ImageRecord, Partition};
-use model::{Attempt, ResourceId, Value, shell_word};
+use libvirt::status::{self, PendingOpen, Status};
+use libvirt::{ChildProcesses, Definition, ImageRecord, Partition, replaced_images, snapshots};
+use model::{Attempt, ResourceId, ResourceState, Value, shell_word};
 use resource_schema::Start;
 use resource_schema::storage_in_use::STORAGE_IN_USE;
-use resource_schema::types::libvirt_domain::{DOMAIN_XML, LIBVIRT_DOMAIN};
+use resource_schema::types::libvirt_domain::{DOMAIN_XML, LIBVIRT_DOMAIN, SNAPSHOTS};
 use std::collections::BTreeMap;
+use std::collections::btree_map::Entry;
+use std::io::ErrorKind;
 use std::time::Duration;
 use tokio::sync::mpsc;
 use tokio::time::{sleep, timeout};
 
 /// Time in which libvirt usually completes a write of a status.
 const WRITE_TIME: Duration = Duration::from_millis(10);
-/// libvirt waits at most this long. A node that cannot store anything for so long has frozen its domains.
-const STORE_TIMEOUT: Duration = Duration::from_secs(10);
+/// Time after which a domain whose record or storage is stuck lets the others have their turn.
+const STEP_TIMEOUT: Duration = Duration::from_secs(2);
 
-/// The name of each domain, and the last status that the cluster knows of.
-type Recorded = BTreeMap<(ResourceId, Attempt), (String, String)>;
+/// One attempt of a domain.
+struct Domain {
+    name: String,
+    /// What the cluster knows of.
+    recorded: Option<Files>,
+    /// The snapshot that libvirt is taking has been made, although its job has not ended.
+    has_switched: bool,
+}
+
+/// What libvirt has written about a domain.
+#[derive(PartialEq)]
+struct Files {
+    /// `None` if the list cannot be read, or if the resource host may not have completed it.
+    snapshots: Option<Vec<String>>,
+    status: Result<String, ErrorKind>,
+}
 
 pub(super) async fn watch(api: &ClientApi) {
     let ((sender, mut opens), mut latest) = (mpsc::unbounded_channel(), api.router.latest.clone());
-    let (mut owned, mut recorded, mut is_watching) = (Owned::default(), Recorded::new(), false);
-    let (mut waiting, mut interval) = (Vec::new(), POLL_INTERVAL);
+    let (mut owned, mut domains, mut is_watching) = (Owned::default(), BTreeMap::new(), false);
+    let (mut waiting, mut interval) = (Vec::<(String, PendingOpen)>::new(), POLL_INTERVAL);
     loop {
         let published = latest.get();
         owned.update(api, &published.state, &[LIBVIRT_DOMAIN]);
-        recorded.retain(|key, _| owned.resources.contains(key));
+        domains.retain(|key, _| owned.resources.contains(key));
+        for key in &owned.resources {
+            if let Entry::Vacant(entry) = domains.entry(*key)
+                && let Some(stored) = stored_definition(&published.state, key.0)
+            {
+                entry.insert(Domain { name: stored.name().into(), recorded: None, has_switched: false });
+            }
+        }
         // Be ready before the first domain arrives.
-        let has_domains = || published.state.config().resources.values().any(|it| it.type_name == LIBVIRT_DOMAIN);
-        if !is_watching && status::is_available() && has_domains() {
+        if !is_watching && !owned.candidates.is_empty() && status::is_available() {
             let sender = sender.clone();
-            if let Err(error) = status::watch(move |open| drop(sender.send(open))) {
+            if let Err(error) = status::watch(move |name, open| drop(sender.send((name, open)))) {
                 tracing::warn!("changed images of domains are noticed up to a second late: {error}");
             }
             is_watching = true;
         }
-        let record_all = async {
-            for key in &owned.resources {
-                record(api, &published.state, *key, &mut recorded).await;
-            }
-        };
-        drop(timeout(STORE_TIMEOUT, record_all).await);
+        waiting.retain(|(name, _)| domains.values().any(|it| it.name == *name));
         interval = if waiting.is_empty() { (interval * 2).min(POLL_INTERVAL) } else { WRITE_TIME };
-        waiting.clear();
+        for (key, domain) in &mut domains {
+            if domain.record(api, *key).await {
+                waiting.retain(|(name, _)| *name != domain.name);
+            } else {
+                interval = WRITE_TIME * 10;
+            }
+        }
         tokio::select! {
-            _ = opens.recv_many(&mut waiting, usize::MAX) => {}
-            () = sleep(interval) => {}
-            true = async { sleep(WRITE_TIME * 10).await; latest.changed().await }, if !is_watching && status::is_available() => {}
+        _ = opens.recv_many(&mut waiting, usize::MAX) => {}
+        () = sleep(interval) => {}
+        true = async { sleep(WRITE_TIME * 10).await; latest.changed().await }, if !is_watching && status::is_available() => {}
         }
     }
 }
 
-async fn record(
-    api: &ClientApi,
-    state: &State,
-    key @ (id, attempt): (ResourceId, Attempt),
-    recorded: &mut Recorded,
-) -> Option<()> {
-    let stored = || Definition::parse(&state.private_sz(id, DOMAIN_XML)?).ok();
-    let name = recorded.get(&key).map(|(name, _)| name.clone()).or_else(|| Some(stored()?.name().into()))?;
-    let text = status::read(&name).unwrap_or_default();
-    if recorded.get(&key).is_some_and(|(_, known)| *known == text) {
-        return None;
+fn stored_definition(state: &State, id: ResourceId) -> Option<Definition> {
+    Definition::parse(&state.private_sz(id, DOMAIN_XML)?).ok()
+}
+
+impl Domain {
+    fn read_files(&self, is_online: bool) -> Files {
+        // When a domain ends, libvirt deletes its status before its snapshots.
+        let snapshots = is_online.then(|| snapshots::read(&self.name).ok()).flatten();
+        Files { snapshots, status: status::read(&self.name).map_err(|error| error.kind()) }
     }
-    let (stored, mut record) = (stored()?, ImageRecord::parse(state.storage_in_use(id)));
-    let stable_path = |path: &str| Machine::default().stable_path(path);
-    let is_own = |it: &Status| it.definition.partition() == Some(Partition::new(id, api.incarnation, attempt));
-    match Status::parse(&text).ok().filter(is_own) {
-        Some(live) => {
-            // A snapshot switches all its disks at once.
-            let has_switched = record.follow(&stored, &live.definition, stable_path) && record.is_changing;
-            record.is_changing = live.has_mirror || live.is_taking_snapshot && !has_switched;
+
+    /// Returns whether libvirt may go on.
+    async fn record(&mut self, api: &ClientApi, (id, attempt): (ResourceId, Attempt)) -> bool {
+        let published = api.router.latest.get();
+        let state = &published.state;
+        let files = self.read_files(state.resource_runtime(id).is_some_and(|it| it.state == ResourceState::Online));
+        let is_new = self.recorded.as_ref() != Some(&files);
+        let Some(stored) = is_new.then(|| stored_definition(state, id)).flatten() else { return true };
+        let before = ImageRecord::parse(state.storage_in_use(id));
+        let (mut record, mut lists, may_run) = (before.clone(), Vec::new(), state.may_run_on(id, api.me()));
+        let stable_path = |path: &str| Machine::default().stable_path(path);
+        let partition = Some(Partition::new(id, api.incarnation, attempt));
+        match files.status.as_ref().map(|text| Status::parse(text)) {
+            Ok(Ok(live)) if live.definition.partition() == partition => {
+                let listed = files.snapshots.as_ref().and_then(|texts| snapshots_to_store(&stored, texts));
+                lists.extend(listed.filter(|it| it != state.recorded_list(id, SNAPSHOTS)).map(|it| (SNAPSHOTS, it)));
+                // A snapshot switches all its disks at once, and is listed after that.
+                let is_made = record.follow(&stored, &live.definition, stable_path) || !lists.is_empty();
+                self.has_switched = live.is_taking_snapshot && (self.has_switched || is_made && before.is_changing);
+                record.is_changing = live.has_mirror || live.is_taking_snapshot && !self.has_switched;
+                if let Err(error) = mark_replaced_images(&stored, &before, &record).await {
+                    tracing::warn!(domain = self.name, "cannot mark an image as replaced: {error}");
+                }
+            }
+            Ok(Err(_)) | Err(_) if may_run && files.status != Err(ErrorKind::NotFound) => {
+                tracing::warn!(domain = self.name, "cannot read libvirt's status, so the current images are not known");
+                record.is_changing = true;
+            }
+            // The names of devices mean what they do on the node where the domain has stopped.
+            _ if record == ImageRecord::default() => _ = record.follow(&stored, &stored, stable_path),
+            _ => {}
         }
-        // The names of devices mean what they do on the node where the domain has stopped.
-        None if record == ImageRecord::default() => _ = record.follow(&stored, &stored, stable_path),
-        None => return recorded.insert(key, (name, text)).map(drop),
+        lists.push((STORAGE_IN_USE.name, record.to_items()));
+        let is_stored = timeout(STEP_TIMEOUT, store(api, id, attempt, &lists)).await == Ok(true);
+        self.recorded = is_stored.then_some(files);
+        is_stored || !may_run
     }
-    while !store(api, id, attempt, record.to_items()).await {
-        api.router.latest.get().state.may_run_on(id, api.me()).then_some(())?;
-        api.router.latest.get().state.resource_runtime(id).filter(|it| it.attempt == attempt)?;
-        sleep(WRITE_TIME * 10).await;
+}
+
+fn snapshots_to_store(stored: &Definition, texts: &[String]) -> Option<Vec<String>> {
+    let list = snapshots::to_stored(texts, model::secret::references(stored.xml()).next().is_some()).ok();
+    if list.as_ref().is_none_or(|list| list.len() < texts.len()) {
+        tracing::warn!(domain = stored.name(), "snapshots are unreadable or too many, so the latest are not kept");
     }
-    recorded.insert(key, (name, text)).map(drop)
+    list
+}
+
+async fn mark_replaced_images(
+    stored: &Definition,
+    before: &ImageRecord,
+    now: &ImageRecord,
+) -> Result<(), libvirt::Error> {
+    for (old, new) in stored.with_images(before)?.replaced_images(&stored.with_images(now)?) {
+        replaced_images::mark(&ChildProcesses, &old, &new, STEP_TIMEOUT).await?;
+    }
+    Ok(())
 }
 
 /// Gives a domain the images that it has last used. Returns why it must not start, if those are not known.

@@ -104,6 +104,18 @@ impl Definition {
         self.read(|domain| select(domain, "devices/disk").into_iter().map(image_of).collect())
     }
 
+    /// Returns the old and the new path of each writable disk that has another image in `later`.
+    pub fn replaced_images(&self, later: &Definition) -> Vec<(String, String)> {
+        let [old, new] =
+            [self, later].map(|it| it.read(|domain| Vec::from_iter(writable_disks(domain).into_iter().map(image_of))));
+        let successor = |old: Image| {
+            let new =
+                new.iter().find(|new| new.target == old.target && new.path != old.path && !new.path.is_empty())?;
+            Some((old.path, new.path.clone()))
+        };
+        old.into_iter().filter_map(successor).collect()
+    }
+
     /// Returns the path of each block device whose whole size the guest sees.
     pub fn raw_devices(&self) -> Vec<String> {
         let raw = self.images().into_iter().filter(|image| image.kind == "block" && image.format == "raw");

@@ -6,6 +6,7 @@ mod launch;
 mod node_needs;
 mod pin;
 mod pool_volumes;
+mod snapshot;
 mod storage_uses;
 
 use crate::{Error, Partition};
@@ -13,6 +14,7 @@ use edits::Edits;
 pub use images::ImageRecord;
 use model::Guid;
 use roxmltree::{Document, Node};
+pub use snapshot::Snapshot;
 use std::path::Path;
 pub use storage_uses::{Purpose, StorageUse};
 

@@ -205,3 +205,18 @@ fn any_earlier_image_leads_to_the_current_one() {
     assert_eq!(starts_with("/mpatha", "/mpatha", "/mpatha"), "/wwn-1");
     assert_eq!(starts_with("/mpatha", "/wwn-1", "/mpatha"), "/wwn-1");
 }
+
+#[test]
+fn snapshot_is_stored_without_password_and_reverts_into_the_present_attempt() {
+    let current = domain("", "<disk><source file='/srv/later'/></disk><graphics passwd='new'/>");
+    for console in ["", "<graphics passwd='swordfish'/>"] {
+        let taken = domain("", &format!("{DISK}{console}")).for_launch(&partition(1)).unwrap();
+        let xml = format!("<domainsnapshot><name>a</name>{}</domainsnapshot>", taken.xml());
+        let stored = Snapshot::parse(&xml).unwrap().to_stored(false).unwrap();
+        assert!(!stored.contains("swordfish") && !stored.contains("<partition>"), "{stored}");
+        let xml = Snapshot::parse(&stored).unwrap().to_defined(&current, Some(&partition(2))).unwrap();
+        let inner = Definition::parse(&xml[xml.find("<domain ").unwrap()..xml.rfind("</").unwrap()]).unwrap();
+        assert_eq!((inner.partition(), inner.written_disks()), (Some(partition(2)), taken.written_disks()));
+        assert_eq!(inner.has_password(), !console.is_empty());
+    }
+}

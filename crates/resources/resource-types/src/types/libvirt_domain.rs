@@ -31,6 +31,8 @@ const WATCH_INTERVAL: Duration = Duration::from_millis(200);
 const SWITCHOVER_INTERVAL: Duration = Duration::from_millis(5);
 /// Time that the service gets to finish a migration. It gives up earlier, unless it has died.
 const SWITCHOVER_TIMEOUT: Duration = Duration::from_secs(70);
+/// Time that libvirt gets to start the next QEMU when it reverts to a snapshot.
+const REVERT_TIMEOUT: Duration = Duration::from_secs(30);
 /// Interval at which a health check or a request to shut down is repeated.
 const RETRY_INTERVAL: Duration = Duration::from_secs(1);
 
@@ -94,6 +96,7 @@ impl LibvirtDomain {
     async fn create_paused(&mut self, context: &Context) -> Result<(), Failure> {
         let mut launched = self.definition().for_launch(&partition(context))?;
         preparation::remove_earlier_domain(context, &launched, true).await?;
+        preparation::check_images_are_current(context, &launched).await?;
         // Below that level the cluster would not follow a copy.
         if !preparation::prepare_storage(context, &launched).await? || !follows_images(context) {
             launched = launched.without_relabelling()?;
@@ -120,6 +123,7 @@ impl LibvirtDomain {
         self.observer = Observer::new(context, self.definition());
         self.cgroups.iter().for_each(|cgroup| cgroup.mark_complete());
         virsh(context, context.start.call_timeout()).resume(self.definition().uuid()).await?;
+        preparation::redefine_snapshots(context, self.definition()).await;
         // A machine that was running a moment ago is left to the regular checks.
         if has_arrived { Ok(()) } else { self.wait_until_healthy(context).await }
     }
@@ -137,7 +141,8 @@ impl LibvirtDomain {
         if self.is_populated() { Ok(()) } else { Err(self.ended()) }
     }
 
-    /// A domain that has migrated has no QEMU before the command to go offline arrives.
+    /// A domain that has migrated has no QEMU before the command to go offline arrives. A revert to a snapshot
+    /// replaces QEMU, whereas libvirt deletes the snapshots of a domain that has ended.
     fn has_ended(&self, context: &Context) -> bool {
         if self.is_populated() {
             self.empty_since.set(None);
@@ -147,6 +152,7 @@ impl LibvirtDomain {
         self.empty_since.set(Some(since));
         let limit = match stage_file(context).get() {
             Some(Stage::Switchover | Stage::HandedOver) => SWITCHOVER_TIMEOUT,
+            _ if libvirt::snapshots::exist(self.definition().name()) => REVERT_TIMEOUT,
             _ => Duration::ZERO,
         };
         since.elapsed() >= limit

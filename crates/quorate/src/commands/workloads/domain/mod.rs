@@ -17,7 +17,7 @@ use model::disk_controls::RESET_IMAGES;
 use model::{ResourceState, Value, Win32Code};
 use proto::client::ControlResourceRequest;
 use resource_schema::storage_in_use::STORAGE_IN_USE;
-use resource_schema::types::libvirt_domain::{DOMAIN_XML, LIBVIRT_DOMAIN, TPM_STATE};
+use resource_schema::types::libvirt_domain::{DOMAIN_XML, LIBVIRT_DOMAIN, SNAPSHOTS, TPM_STATE};
 use std::path::{Path, PathBuf};
 use std::time::Duration;
 pub(super) use takeover::take_over;
@@ -139,6 +139,7 @@ async fn release(session: &Session<'_>, resource: &ResourceView) -> Result<Outco
     let xml = current_xml(session, resource).await?;
     let definition = Definition::parse(&xml).map_err(refused)?;
     tpm::link(&definition, property(session, &resource.id, TPM_STATE).await?.trim()).map_err(refused)?;
+    let snapshots = list(session, &resource.id, SNAPSHOTS).await?;
     // Define it first, so that the XML is somewhere at every moment.
     VIRSH.define(&definition, &scratch_file()).await.map_err(refused)?;
     if let Err(refusal) = client.delete_resource(&resource.id).await {
@@ -147,6 +148,11 @@ async fn release(session: &Session<'_>, resource: &ResourceView) -> Result<Outco
             drop(VIRSH.undefine(definition.uuid()).await);
         }
         return Err(refusal.into());
+    }
+    for stored in &snapshots {
+        if let Err(error) = VIRSH.redefine(stored, &definition, None, &scratch_file()).await {
+            session.output.warn(&error.to_string());
+        }
     }
     if model::secret::references(&xml).next().is_some() {
         session.output.warn("libvirt does not know the cluster's secrets; replace the references with `virsh edit`");

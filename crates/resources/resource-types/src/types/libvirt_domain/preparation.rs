@@ -4,10 +4,10 @@ use super::attempt_programs::{AttemptPrograms, virsh};
 use crate::Context;
 use crate::context::process::Stream;
 use libvirt::storage::{Located, Place, locate};
-use libvirt::{Definition, DomainState, Error, Programs, Purpose, tpm};
+use libvirt::{Definition, DomainState, Error, Programs, Purpose, replaced_images, snapshots, tpm};
 use model::shell_word;
 use resource_schema::GROUP_DISKS;
-use resource_schema::types::libvirt_domain::TPM_STATE;
+use resource_schema::types::libvirt_domain::{SNAPSHOTS, TPM_STATE};
 use std::time::Duration;
 
 /// Locates the domain's data, and refuses any that is neither on a shared volume nor on a disk that it depends on.
@@ -46,6 +46,31 @@ pub(super) async fn prepare_storage(context: &Context, definition: &Definition) 
     AttemptPrograms(context).run("chown", &[&["--", &user], &files[..]].concat(), timeout).await?;
     let kept = if shared.is_empty() { Ok(()) } else { context.disks().keep_access(context, shared).await };
     Ok(kept.inspect_err(|failure| context.log(Stream::Host, &failure.message)).is_ok())
+}
+
+pub(super) async fn check_images_are_current(context: &Context, definition: &Definition) -> Result<(), Error> {
+    for image in definition.written_disks() {
+        replaced_images::check(&AttemptPrograms(context), &image, context.start.call_timeout()).await?;
+    }
+    Ok(())
+}
+
+/// Gives libvirt the snapshots of earlier attempts. The domain runs without them too, and their data stays in its images.
+pub(super) async fn redefine_snapshots(context: &Context, definition: &Definition) {
+    if !super::follows_images(context) {
+        return;
+    }
+    if let Err(error) = snapshots::remove_stale(definition.name()) {
+        context.log(Stream::Host, &format!("cannot remove libvirt's old list of snapshots: {error}"));
+    }
+    let (virsh, file) =
+        (virsh(context, context.start.call_timeout()), context.resource_directory().join("snapshot.xml"));
+    for stored in context.start.list(SNAPSHOTS) {
+        if let Err(error) = virsh.redefine(stored, definition, Some(&super::partition(context)), &file).await {
+            context.log(Stream::Host, &error.to_string());
+        }
+        context.progress();
+    }
 }
 
 /// Removes an earlier instance of the domain from this node's libvirt. A node that is not the owner removes only a
