@@ -19,7 +19,7 @@ pub(crate) fn obstacle(machine: &Machine, disk: &Disk) -> Option<String> {
     if let Some(point) = points.iter().find(|point| SYSTEM_MOUNT_POINTS.iter().any(|own| Path::new(own) == **point)) {
         return Some(format!("the system is on it ({})", point.display()));
     }
-    if swaps.iter().any(|device| stack.contains(device)) {
+    if swaps.iter().filter_map(|path| path.strip_prefix("/dev/")).any(|device| stack.contains(device)) {
         return Some("the system swaps to it".to_owned());
     }
     if let Some(point) = points.first() {

@@ -22,19 +22,17 @@ fn loop_devices(machine: &Machine, stack: &Stack, mounts: &[Mount]) -> Vec<Strin
     devices
 }
 
-fn swap_files(machine: &Machine, stack: &Stack, mounts: &[Mount]) -> Vec<String> {
-    let table = std::fs::read(machine.root.join("proc/swaps")).unwrap_or_default();
-    let table = String::from_utf8_lossy(&table);
-    let files =
-        table.lines().skip(1).filter_map(|line| line.split_whitespace().next()).map(|it| it.replace("\\040", " "));
-    files.filter(|file| is_on(stack, mounts, file)).collect()
+fn swap_files(machine: &Machine, stack: &Stack, mounts: &[Mount]) -> Result<Vec<String>, DiskError> {
+    Ok(machine.swaps()?.into_iter().filter(|file| is_on(stack, mounts, file)).collect())
 }
 
 /// Describes the loop devices and swap files on the stack.
-pub fn in_kernel(machine: &Machine, stack: &Stack) -> Vec<String> {
-    let mounts = machine.mounts().unwrap_or_default();
+pub fn in_kernel(machine: &Machine, stack: &Stack) -> Result<Vec<String>, DiskError> {
+    let mounts = machine.mounts()?;
     let loops = loop_devices(machine, stack, &mounts).into_iter().map(|name| format!("the loop device /dev/{name}"));
-    loops.chain(swap_files(machine, stack, &mounts).into_iter().map(|file| format!("the swap file {file}"))).collect()
+    Ok(loops
+        .chain(swap_files(machine, stack, &mounts)?.into_iter().map(|file| format!("the swap file {file}")))
+        .collect())
 }
 
 /// Returns the processes that have a logical volume, another layer or a loop device open, which cannot be removed then.
@@ -64,7 +62,7 @@ pub(crate) fn remove(machine: &Machine, stack: &Stack) -> Result<(), DiskError> 
         // The unmount may have detached it. If it stays, the disk cannot be unmounted.
         drop(program::run("losetup", &["-d", &format!("/dev/{device}")]));
     }
-    for file in swap_files(machine, stack, &mounts) {
+    for file in swap_files(machine, stack, &mounts)? {
         program::run("swapoff", &[&file])?;
     }
     kill(readers(stack));

@@ -250,14 +250,14 @@ impl Machine {
         mounts::read_from(&self.root.join("proc/self/mountinfo")).map_err(|error| DiskError::failed(error.to_string()))
     }
 
-    /// Returns the names of the active swap devices.
+    /// Returns the paths of the active swap devices and files.
     pub(crate) fn swaps(&self) -> Result<Vec<String>, DiskError> {
         let unreadable = |error| DiskError::failed(format!("/proc/swaps cannot be read: {error}"));
         // A kernel that cannot swap lacks the file.
         let text =
             os::file::read_text_if_present(self.root.join("proc/swaps")).map_err(unreadable)?.unwrap_or_default();
         let paths = text.lines().skip(1).filter_map(|line| line.split_whitespace().next());
-        Ok(paths.filter_map(|path| path.strip_prefix("/dev/")).map(str::to_owned).collect())
+        Ok(paths.map(|path| path.replace("\\040", " ")).collect())
     }
 
     /// Returns the devices that are built directly on this one. One that is missed here still makes the exclusive

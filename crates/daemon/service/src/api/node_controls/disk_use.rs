@@ -32,7 +32,8 @@ pub(super) async fn users(state: &State, disk: ResourceId) -> Answer {
         let pids = Vec::from_iter(
             mount_users::on_stack(&stack).into_iter().chain(holders::readers(&stack)).filter(is_foreign),
         );
-        let mut users = if knows_all { holders::in_kernel(&machine, &stack) } else { Vec::new() };
+        let users = if knows_all { holders::in_kernel(&machine, &stack) } else { Ok(Vec::new()) };
+        let mut users = users.unwrap_or_else(|error| vec![format!("unknown holders ({error})")]);
         users.extend((!pids.is_empty()).then(|| mount_users::describe(&pids)));
         users.join(", ").into_bytes()
     };
