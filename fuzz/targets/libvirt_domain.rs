@@ -5,7 +5,7 @@
 
 use libfuzzer_sys::fuzz_target;
 use libvirt::status::Status;
-use libvirt::{Definition, ImageRecord, Partition, Purpose, StorageUse, rpc, storage};
+use libvirt::{Definition, ImageRecord, Partition, Purpose, Snapshot, StorageUse, rpc, snapshots, storage};
 use model::{Attempt, Guid, Incarnation, ResourceId};
 
 const START: &str = "<domain type='kvm'><name>a</name><uuid>64deab22-0399-4184-92ee-fdf59163e462</uuid>";
@@ -25,6 +25,10 @@ fuzz_target!(|bytes: &[u8]| {
         let mut record = ImageRecord::parse(&[text.to_owned()]);
         record.follow(&definition, &definition, |path| Some(format!("{path}'")));
         drop((definition.with_images(&record), definition.node_needs(), Status::parse(&format!("<s>{xml}</s>"))));
+        let snapshot = format!("<domainsnapshot><name>a</name>{xml}</domainsnapshot>");
+        for stored in snapshots::to_stored(&[snapshot], bytes.len() % 2 == 0).into_iter().flatten() {
+            drop(Snapshot::parse(&stored).and_then(|it| it.to_defined(&definition, Some(&partition))));
+        }
         let launched = definition.for_launch(&partition).expect("it stays well-formed");
         assert_eq!(launched.partition().as_ref(), Some(&partition));
         assert_eq!(launched.written_disks(), definition.written_disks());
