@@ -82,6 +82,12 @@ health() {
     echo test | tee /sys/fs/ext4/dm-*/trigger_fs_error
     await 60 "the error is noticed" sh -c "quorate --cluster /q/n1/quorate.sock events thin | grep read-only"
     await 60 "it is mounted again" on 1 sh -c 'echo again | dd of=/srv/thin/lost+found/file'
+
+    begin "the devices file of LVM lacks the disk"
+    mkdir -p /etc/lvm/devices
+    echo VERSION=1.1.1 >/etc/lvm/devices/system.devices
+    await 120 "the status warns" says show thin vgimportdevices
+    rm /etc/lvm/devices/system.devices
     must group offline thin
 }
 
