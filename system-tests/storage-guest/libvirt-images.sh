@@ -11,6 +11,7 @@ on_volume() {
     on 1 truncate -s 1M "$disk"
     define 1 "$1" "$disk"
     take_over "$@"
+    counts 1
 }
 # virsh_of DOMAIN COMMAND ARGUMENT...: runs on the owner.
 virsh_of() {
