@@ -89,8 +89,9 @@ impl fmt::Display for HRESULT {
     }
 }
 
-impl<T> From<Result<T>> for HRESULT {
-    fn from(result: Result<T>) -> HRESULT {
-        result.map_or_else(|error| error.code(), |_| HRESULT(0))
+// Not generic, because `HRESULT::from(Err(error))` would then no longer compile.
+impl From<Result<()>> for HRESULT {
+    fn from(result: Result<()>) -> HRESULT {
+        result.map_or_else(|error| error.code(), |()| HRESULT(0))
     }
 }
