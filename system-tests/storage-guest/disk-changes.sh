@@ -68,6 +68,14 @@ holders() {
     await 10 "the reader runs" sh -c 'ls -l /proc/*/fd/0 | grep "held-data\|dm-"'
     rejects "the loop device /dev/loop40, sleep" group move held n2
     moves held n2 --ignore-locked
+
+    begin "a socket blocks a move too, and a frozen file system is thawed for it"
+    must group online held
+    on 2 python3 -c 'import socket, time; s = socket.socket(socket.AF_UNIX); s.bind("/srv/held/socket"); time.sleep(1000)' &
+    await 10 "the socket is bound" on 2 test -S /srv/held/socket
+    rejects "in use by python3" group move held n1 --plan
+    on 2 fsfreeze --freeze /srv/held
+    moves held n1 --ignore-locked
 }
 
 health() {

@@ -102,6 +102,19 @@ block_copy() {
     must group move shop n1 --parameter "Virtual Machine=2"
     counts 2
 
+    begin "a restart aborts a copy"
+    virsh_of shop blockcopy hda $VOLUME/aborted.raw --wait || fail "the disk cannot be copied"
+    must resource restart shop
+    counts 3
+
+    begin "a domain with an overlay on a local disk is not restarted"
+    virsh_of shop snapshot-create-as --no-metadata --disk-only --diskspec hda,file=/var/lib/libvirt/top || fail "no snapshot"
+    await 20 "the status warns" says shop "it cannot start again"
+    rejects "could not start again" group move shop n2 --plan
+    rejects "could not start again" resource restart shop
+    virsh_of shop blockcommit hda --active --wait --pivot || fail "the overlay cannot be committed"
+    await 20 "it may move again" ask group move shop n2 --plan
+
     begin "the owner is lost while a copy may be pivoted, so an administrator has to name the image"
     then_power_loss shop blockcopy shop hda $VOLUME/third.raw --wait
     await 180 "the start is refused" says shop "its current images are not known"
@@ -109,7 +122,7 @@ block_copy() {
     must group offline shop
     ask domain show shop | at 2 domain set shop - --reset-images || fail "the images cannot be confirmed"
     must group online shop
-    counts 3
+    counts 4
     must group offline shop
 }
 

@@ -5,7 +5,7 @@
 
 use crate::{Mount, Stack};
 use os::mounts;
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
 use std::fs;
 use std::path::{Path, PathBuf};
 
@@ -15,7 +15,8 @@ const LISTED_MAX: usize = 3;
 /// Lists the processes with an open file or a working directory under `point`: `bash (4711), vim (4712)`. Empty if none
 /// is visible.
 pub fn of(point: &Path) -> String {
-    let uses = |pid: &u32| links(*pid).any(|(_, target)| target.starts_with(point));
+    let sockets = bound_sockets();
+    let uses = |pid: &u32| paths(*pid, &sockets).any(|(_, target)| target.starts_with(point));
     describe(&pids().filter(uses).collect::<Vec<_>>())
 }
 
@@ -56,14 +57,14 @@ pub fn on_stack(stack: &Stack) -> Vec<u32> {
 }
 
 pub(crate) fn matching(is_match: &impl Fn(&Mount) -> bool) -> Vec<u32> {
-    let namespaces = namespaces(is_match);
+    let (namespaces, sockets) = (namespaces(is_match), bound_sockets());
     let mounts: Vec<&Mount> = namespaces.iter().flat_map(|it| &it.mounts).filter(|mount| is_match(mount)).collect();
     let uses = |pid: &u32| {
         let link = namespace_of(*pid);
         let own = namespaces.iter().find(|namespace| Some(&namespace.link) == link.as_ref());
         // The same path may lead elsewhere in another namespace, so a matching path only selects what to look at.
         let mut candidates =
-            links(*pid).filter(|(_, target)| mounts.iter().any(|mount| target.starts_with(&mount.point)));
+            paths(*pid, &sockets).filter(|(_, target)| mounts.iter().any(|mount| target.starts_with(&mount.point)));
         let has_link = candidates.any(|(link, target)| match link.strip_prefix("fd/") {
             Some(fd) => mount_id(*pid, fd).is_some_and(|id| mounts.iter().any(|mount| mount.id == id)),
             None => own.and_then(|own| mounts::containing(&own.mounts, &target)).is_some_and(is_match),
@@ -100,6 +101,20 @@ pub(crate) fn links(pid: u32) -> impl Iterator<Item = (String, PathBuf)> {
     links.filter_map(move |link| fs::read_link(format!("/proc/{pid}/{link}")).ok().map(|target| (link, target)))
 }
 
+/// Returns the path of each Unix socket of this network namespace, by the target of a link to it.
+fn bound_sockets() -> BTreeMap<PathBuf, PathBuf> {
+    let socket = |line: &str| {
+        let (columns, path) = line.split_once(" /")?;
+        Some((format!("socket:[{}]", columns.rsplit(' ').next()?).into(), Path::new("/").join(path)))
+    };
+    read(std::process::id(), "net/unix").lines().filter_map(socket).collect()
+}
+
+/// Like [`links`], with the paths of sockets.
+fn paths(pid: u32, sockets: &BTreeMap<PathBuf, PathBuf>) -> impl Iterator<Item = (String, PathBuf)> {
+    links(pid).map(|(link, target)| sockets.get(&target).map_or((link, target), |path| ("socket".into(), path.clone())))
+}
+
 fn mount_id(pid: u32, fd: &str) -> Option<u32> {
     read(pid, &format!("fdinfo/{fd}")).lines().find_map(|line| line.strip_prefix("mnt_id:")?.trim().parse().ok())
 }
@@ -124,6 +139,14 @@ mod tests {
         assert_eq!(of(&point), "");
         let _file = fs::File::create(point.join("file")).expect("it can be made");
         assert!(of(&point).ends_with(&format!("({})", std::process::id())), "{}", of(&point));
+    }
+
+    #[test]
+    fn process_with_bound_socket_is_listed() {
+        let directory = tempfile::tempdir().unwrap();
+        let point = directory.path().canonicalize().unwrap();
+        let _socket = std::os::unix::net::UnixListener::bind(point.join("my socket")).unwrap();
+        assert!(of(&point).contains(&format!("({})", std::process::id())), "{}", of(&point));
     }
 
     #[test]

@@ -1,6 +1,6 @@
 //! Unmounts a disk's file systems without touching any other mount.
 
-use crate::{DiskError, Machine, Stack, mount_users};
+use crate::{DiskError, Machine, Stack, mount_users, program};
 use os::mounts::{Mount, at};
 use rustix::fs::syncfs;
 use rustix::io::Errno;
@@ -78,6 +78,10 @@ pub(crate) fn unmount_all(machine: &Machine, stack: &Stack, directory: &Path, fo
 }
 
 fn sync_and_unmount(directory: &Path) -> Result<(), UnmountError> {
+    // A file system that is unmounted while it is frozen keeps its device, and cannot be thawed any more.
+    if program::run("fsfreeze", &["--unfreeze", &directory.to_string_lossy()]).is_ok() {
+        crate::subcommand::notify(&format!("{} was frozen, and is thawed", directory.display()));
+    }
     if let Ok(mounted) = File::open(directory) {
         // If the disk rejects writes, the program that wrote gets the error.
         let _ = syncfs(mounted);

@@ -19,8 +19,8 @@ const DIRECTORY: &str = "/run/libvirt/qemu";
 pub struct Status {
     pub definition: Definition,
     pub is_taking_snapshot: bool,
-    /// A copy or a commit can be pivoted.
-    pub has_mirror: bool,
+    /// The targets of the disks with a copy or a commit that can be pivoted.
+    pub mirrored: Vec<String>,
 }
 
 /// Returns whether libvirt has run since the machine has started.
@@ -33,14 +33,22 @@ pub fn read(domain: &str) -> io::Result<String> {
 }
 
 impl Status {
+    pub fn of(domain: &str) -> Result<Status, Error> {
+        Status::parse(&read(domain).map_err(Error::file(DIRECTORY))?)
+    }
+
     pub fn parse(text: &str) -> Result<Status, Error> {
         let document = Document::parse(text)?;
         let part = |name| document.root_element().children().find(|child| child.has_tag_name(name));
         let domain = part("domain").ok_or_else(|| Error::Failed("the status has no domain".into()))?;
+        let mirrors = domain.descendants().filter(|it| it.has_tag_name("mirror") && it.has_attribute("job"));
         Ok(Status {
             definition: Definition::parse(&text[domain.range()])?,
             is_taking_snapshot: part("job").is_some_and(|job| job.attribute("async") == Some("snapshot")),
-            has_mirror: domain.descendants().any(|it| it.has_tag_name("mirror") && it.has_attribute("job")),
+            mirrored: mirrors
+                .filter_map(|it| it.parent()?.children().find(|it| it.has_tag_name("target"))?.attribute("dev"))
+                .map(str::to_owned)
+                .collect(),
         })
     }
 }

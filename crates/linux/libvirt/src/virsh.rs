@@ -206,6 +206,11 @@ impl<P: Programs> Virsh<P> {
         }
     }
 
+    /// Ends the block job of a disk, which keeps its image.
+    pub async fn abort_block_job(&self, domain: &str, target: &str) -> Result<(), Error> {
+        self.run(&["blockjob", domain, target, "--abort"]).await.map(drop)
+    }
+
     /// Tells QEMU and the guest the new size of a disk.
     pub async fn resize(&self, domain: &str, path: &str, bytes: u64) -> Result<(), Error> {
         self.run(&["blockresize", domain, path, &format!("{bytes}B")]).await.map(drop)

@@ -39,3 +39,6 @@ pub const TPM_STATE: &str = "TpmState";
 
 /// The check of `quorate validate` that finds a domain of the cluster defined in the libvirt of a node.
 pub const DEFINITIONS_CHECK: &str = "libvirt definitions";
+
+/// The status code of a running domain whose present images the next start would refuse.
+pub const CANNOT_RESTART: model::Win32Code = model::Win32Code::ERROR_CLUSTER_RESOURCE_CONFIGURATION_ERROR;

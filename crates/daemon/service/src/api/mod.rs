@@ -297,6 +297,7 @@ impl ClientApi {
         if !disks.is_empty() {
             Box::pin(busy_disks::check(self, &latest.state, disks)).await?;
         }
+        move_targets::check_can_restart(&latest.state, &command)?;
         if move_targets::applies_to(&latest.state, &command) {
             Box::pin(move_targets::refresh(self, &latest.state)).await;
         }

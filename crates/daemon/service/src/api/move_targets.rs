@@ -1,13 +1,16 @@
 //! Has the other nodes check what they lack before a virtual machine is moved. Their last report may be from before the
-//! administrator has copied a file.
+//! administrator has copied a file. Also refuses to stop a machine that no node could start.
 
 use super::resource_control::send_to;
 use crate::api_handle::ClientApi;
 use cluster_state::State;
-use cluster_state::command::{Command, GroupCommand, NodeCommand};
+use cluster_state::command::{Command, GroupCommand, NodeCommand, ResourceCommand};
 use model::disk_controls::CHECK_MACHINE_NEEDS;
+use model::flags::MoveFlags;
+use model::{Refusal, ResourceState, shell_word};
 use proto::client::ControlResourceRequest;
 use resource_schema::VIRTUAL_MACHINE;
+use resource_schema::types::libvirt_domain::CANNOT_RESTART;
 use std::time::Duration;
 use tokio::task::JoinSet;
 use tokio::time::timeout;
@@ -38,4 +41,26 @@ pub(super) async fn refresh(api: &ClientApi, state: &State) {
         checks.spawn(async move { drop(send_to(&api, node, request).await) });
     }
     drop(timeout(TIMEOUT, checks.join_all()).await);
+}
+
+pub(super) fn check_can_restart(state: &State, command: &Command) -> Result<(), Refusal> {
+    let resources = match command {
+        Command::Group(GroupCommand::Move { group, flags, .. })
+            if flags & MoveFlags::IGNORE_RESOURCE_STATUS.bits() == 0 =>
+        {
+            state.resolve_group(group).map(|id| state.config().groups[&id].resources.to_vec()).unwrap_or_default()
+        }
+        Command::Resource(ResourceCommand::Restart { resource }) => Vec::from_iter(state.resolve_resource(resource)),
+        _ => return Ok(()),
+    };
+    let is_stuck = |id: &_| {
+        state.has_reported_requirements(*id)
+            && state
+                .resource_runtime(*id)
+                .is_some_and(|it| it.state == ResourceState::Online && it.status_code == CANNOT_RESTART.number())
+    };
+    let Some(id) = resources.into_iter().find(is_stuck) else { return Ok(()) };
+    let name = &state.config().resources[&id].name;
+    let message = format!("\"{name}\" could not start again with the images that it now uses, so it keeps running");
+    Err(Refusal::new(CANNOT_RESTART, message).next(format!("quorate resource show {}", shell_word(name))))
 }

@@ -22,7 +22,14 @@ impl ClientApi {
     pub(super) async fn state_for_query(&self, request: &wire::QueryRequest) -> Result<Arc<PublishedState>, Refusal> {
         if let Some(Supposed::Command(last)) = request.supposed.last().and_then(|it| it.supposed.as_ref()) {
             let latest = self.router.latest.get();
-            if super::move_targets::applies_to(&latest.state, &decode_command(Some(last.clone()))?) {
+            let command = decode_command(Some(last.clone()))?;
+            // After further steps, the disks would be elsewhere.
+            if is_plan(request) && request.supposed.len() == 1 {
+                let disks = super::busy_disks::affected_by(&latest.state, &command);
+                Box::pin(super::busy_disks::check(self, &latest.state, disks)).await?;
+                super::move_targets::check_can_restart(&latest.state, &command)?;
+            }
+            if super::move_targets::applies_to(&latest.state, &command) {
                 Box::pin(super::move_targets::refresh(self, &latest.state)).await;
             }
         }

@@ -108,7 +108,7 @@ impl Domain {
                 // A snapshot switches all its disks at once, and is listed after that.
                 let is_made = record.follow(&stored, &live.definition, stable_path) || !lists.is_empty();
                 self.has_switched = live.is_taking_snapshot && (self.has_switched || is_made && before.is_changing);
-                record.is_changing = live.has_mirror || live.is_taking_snapshot && !self.has_switched;
+                record.is_changing = !live.mirrored.is_empty() || live.is_taking_snapshot && !self.has_switched;
                 if let Err(error) = mark_replaced_images(&stored, &before, &record).await {
                     tracing::warn!(domain = self.name, "cannot mark an image as replaced: {error}");
                 }

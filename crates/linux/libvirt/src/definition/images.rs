@@ -19,6 +19,9 @@ struct Image {
     format: String,
     /// The paths that this one has replaced.
     former: Vec<String>,
+    /// Another disk that is attached in its place is no successor.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    is_detached: bool,
 }
 
 /// The images that a domain has last used.
@@ -40,6 +43,7 @@ fn image_of(disk: Node) -> Image {
         kind: disk.attribute("type").unwrap_or("file").into(),
         format: attribute(disk, "driver", "type").unwrap_or("raw").into(),
         former: Vec::new(),
+        is_detached: false,
     }
 }
 
@@ -74,6 +78,10 @@ impl ImageRecord {
             let is_new =
                 |known: &Image| typed.as_ref() == Some(&seen) && known.path != image.path && known_alias.is_none();
             let earlier = match known.filter(|known| !is_new(known)) {
+                Some(known) if known.is_detached && known.path != image.path => {
+                    self.images.push(known);
+                    continue;
+                }
                 Some(known) => {
                     is_replaced |= known.path != image.path;
                     [known.former, vec![known.path]].concat()
@@ -92,8 +100,13 @@ impl ImageRecord {
             self.images.push(image);
         }
         // What is no longer in the XML or in the domain must not redirect a disk that is added later.
-        let present = [configured, live.images()].concat();
-        self.images.retain(|image| present.iter().any(|it| it.target == image.target));
+        let attached = live.images();
+        self.images.retain_mut(|image| {
+            let [is_attached, is_configured] =
+                [&attached, &configured].map(|all| all.iter().any(|it| it.target == image.target));
+            image.is_detached |= !is_attached;
+            is_attached || is_configured
+        });
         self.images.sort_by(|a, b| a.target.cmp(&b.target));
         is_replaced
     }

@@ -220,3 +220,15 @@ fn snapshot_is_stored_without_password_and_reverts_into_the_present_attempt() {
         assert_eq!(inner.has_password(), !console.is_empty());
     }
 }
+
+#[test]
+fn disk_in_the_slot_of_a_detached_one_is_no_successor() {
+    let with = |path: &str| domain("", &format!("<disk><source file='{path}'/><target dev='vda'/></disk>"));
+    let mut record = ImageRecord::default();
+    let mut starts_with = |stored: &str, live: Definition| {
+        record.follow(&with(stored), &live, |path| Some(path.into()));
+        with(stored).with_images(&record).unwrap().written_disks().concat()
+    };
+    assert_eq!([with("/a"), domain("", ""), with("/c")].map(|live| starts_with("/a", live)), ["/a"; 3]);
+    assert_eq!([with("/c"), with("/top")].map(|live| starts_with("/c", live)), ["/c", "/top"]);
+}

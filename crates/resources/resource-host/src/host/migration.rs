@@ -45,7 +45,7 @@ impl IncomingMigration {
                 successor.adopt_cgroups(&self.services);
                 return Some(migrated);
             }
-            reporter.log(Stream::Host, "the state migrated from another node is lost: it starts afresh");
+            reporter.log(Stream::Host, "the state migrated from another node is lost");
         } else {
             self.receiving.abort();
         }

@@ -16,6 +16,7 @@ use crate::exec::path_lookup::find_program;
 use crate::{Call, Context, Failure, ResourceType, Stopwatch};
 use attempt_programs::{COMMAND_TIMEOUT, virsh};
 use libvirt::migration::{Stage, StageFile};
+use libvirt::status::Status;
 use libvirt::{Definition, Partition, VIRSH};
 use model::Win32Code;
 use monitoring::Observer;
@@ -118,6 +119,7 @@ impl LibvirtDomain {
     async fn start(&mut self, context: &Context) -> Result<(), Failure> {
         let has_arrived = std::mem::take(&mut self.is_incoming) && self.is_populated();
         if !has_arrived {
+            super::virtual_machine::check_no_memory_is_lost(context)?;
             self.create_paused(context).await?;
         }
         self.observer = Observer::new(context, self.definition());
@@ -207,6 +209,14 @@ impl LibvirtDomain {
     /// Presses the power button and waits. The host kills a guest that does not shut down.
     async fn stop(&self, context: &Context) {
         let (virsh, uuid) = (virsh(context, COMMAND_TIMEOUT), self.definition().uuid());
+        // A domain that ends during such a job does not start again.
+        for target in Status::of(self.definition().name()).into_iter().flat_map(|status| status.mirrored) {
+            let result = virsh
+                .abort_block_job(uuid, &target)
+                .await
+                .map_or_else(|why| format!("cannot be aborted: {why}"), |()| "is aborted".into());
+            context.log(Stream::Host, &format!("the block job of {target} {result}"));
+        }
         let delay_ms = context.start.dword(TERMINATE_DELAY, 180_000);
         let (started_at, mut refusal) = (Stopwatch::start(), None);
         let remaining = || Duration::from_millis(delay_ms.into()).saturating_sub(started_at.elapsed());

@@ -141,6 +141,7 @@ impl VirtualMachine {
     }
 
     async fn run(&mut self, context: &Context) -> Result<(), Failure> {
+        check_no_memory_is_lost(context)?;
         let mut process = self.start(context, &[]).await?;
         let check = async |line: &str, timeout| self.run_check(context, line, timeout).await;
         match self.health.wait_until_up(context, process.as_mut(), check).await {
@@ -280,6 +281,14 @@ impl VirtualMachine {
             Err(why) if self.check_run_state(context).await? => Err(failed(format!("its health check failed: {why}"))),
             _ => Ok(()),
         }
+    }
+}
+
+/// Fails an attempt that is about to boot a guest which it should have resumed, so that the crash is reported.
+pub(super) fn check_no_memory_is_lost(context: &Context) -> Result<(), Failure> {
+    match context.start.continues {
+        true => Err(failed("its memory was lost after the live migration, as in a power failure".into())),
+        false => Ok(()),
     }
 }
 

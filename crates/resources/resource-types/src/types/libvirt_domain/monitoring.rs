@@ -8,8 +8,10 @@ use crate::exec::health_check::{CheckError, Health};
 use crate::exec::short_command;
 use crate::{Context, Failure, StatusUpdate};
 use libvirt::migration::Stage;
+use libvirt::status::Status;
 use libvirt::{Definition, DomainState, Error};
 use model::{Win32Code, shell_word};
+use resource_schema::types::libvirt_domain::CANNOT_RESTART;
 use std::collections::BTreeMap;
 use std::mem::replace;
 use std::rc::Rc;
@@ -17,12 +19,20 @@ use std::rc::Rc;
 /// The HealthCheck value that asks the QEMU guest agent.
 const GUEST_AGENT: &str = "guest-agent";
 
+type Problem = (Win32Code, String);
+
+fn warning(text: String) -> Problem {
+    (Win32Code::ERROR_INVALID_STATE, text)
+}
+
 /// Keeps the status of the resource in line with the domain.
 #[derive(Default)]
 pub(super) struct Observer {
     /// How the domain differs from what the cluster has started.
-    deviation: Option<String>,
-    shown: Option<String>,
+    deviation: Option<Problem>,
+    /// The writable images for which that was found.
+    images: Vec<String>,
+    shown: Option<Problem>,
     /// The previous check found the domain paused by a migration.
     was_migrating: bool,
     /// The size that the guest knows of each raw device, by its path.
@@ -32,7 +42,7 @@ pub(super) struct Observer {
 impl Observer {
     pub(super) fn new(context: &Context, definition: &Definition) -> Observer {
         let sizes = definition.raw_devices().into_iter().map(|path| (path.clone(), context.disks().size_of(&path)));
-        Observer { sizes: sizes.collect(), ..Observer::default() }
+        Observer { sizes: sizes.collect(), images: definition.written_disks(), ..Observer::default() }
     }
 
     /// Tells the guest of devices that have grown. libvirt refuses a path that the domain no longer writes to.
@@ -83,11 +93,15 @@ impl Observer {
         let health = match problem {
             None => {
                 self.follow_sizes(context, uuid).await;
+                let images = Status::of(definition.name()).map(|live| live.definition.written_disks());
+                if images.is_ok_and(|now| replace(&mut self.images, now.clone()) != now) {
+                    self.compare_definition(context, definition).await;
+                }
                 health.after_grace(context, check_health(context, health, definition).await)
             }
             Some(_) => health.after_grace(context, Ok(())),
         };
-        self.show(context, problem.or_else(|| self.deviation.clone()));
+        self.show(context, problem.map(warning).or_else(|| self.deviation.clone()));
         match health {
             // The machine may have been paused, or libvirt stopped, while the check ran.
             Err(why) if virsh.state(uuid).await.is_ok_and(|state| state == DomainState::Running) => {
@@ -105,10 +119,10 @@ impl Observer {
         }
     }
 
-    fn show(&mut self, context: &Context, problem: Option<String>) {
+    fn show(&mut self, context: &Context, problem: Option<Problem>) {
         if problem != self.shown {
             context.update_status(&match &problem {
-                Some(text) => StatusUpdate::problem(Win32Code::ERROR_INVALID_STATE, text),
+                Some((code, text)) => StatusUpdate::problem(*code, text),
                 None => StatusUpdate::healthy("the machine runs"),
             });
             self.shown = problem;
@@ -116,13 +130,15 @@ impl Observer {
     }
 }
 
-async fn deviation(context: &Context, definition: &Definition) -> Result<Option<String>, Error> {
+async fn deviation(context: &Context, definition: &Definition) -> Result<Option<Problem>, Error> {
     let (virsh, uuid) = (virsh(context, COMMAND_TIMEOUT), definition.uuid());
     let (name, resource) = (shell_word(definition.name()), shell_word(&context.start.resource_name));
     if virsh.info(uuid).await?.is_persistent
         && let Err(why) = preparation::undefine(context, uuid).await
     {
-        return Ok(Some(format!("libvirt could start the domain by itself, because it cannot be undefined: {why}")));
+        return Ok(Some(warning(format!(
+            "libvirt could start the domain by itself, because it cannot be undefined: {why}"
+        ))));
     }
     let live = virsh.live_definition(uuid).await?;
     let (now, before) = (live.written_disks(), definition.written_disks());
@@ -130,13 +146,15 @@ async fn deviation(context: &Context, definition: &Definition) -> Result<Option<
     if now != before
         && let Err(Error::Unusable(why)) = preparation::check_storage(context, &live, COMMAND_TIMEOUT).await
     {
-        return Ok(Some(format!("it cannot start again: {why}")));
+        // A disk that was only attached does not come back.
+        let code = if has_other_disks { Win32Code::ERROR_INVALID_STATE } else { CANNOT_RESTART };
+        return Ok(Some((code, format!("it cannot start again: {why}"))));
     }
     Ok(has_other_disks.then(|| {
-        format!(
+        warning(format!(
             "its disks have changed since it came online; unless that is stored, it restarts with the old ones: \
              `virsh dumpxml --migratable --security-info {name} | quorate domain set {resource} -`"
-        )
+        ))
     }))
 }
 
