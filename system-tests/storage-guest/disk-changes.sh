@@ -43,6 +43,13 @@ new_array() {
     sg_persist -n -i -k "$(device 0)" | grep -q 'NO registered' || fail "the old LUN is still reserved"
     [ "$(failures)" = 0 ] || fail "the disk has failed"
     moves old n2
+
+    begin "a volume that the mount point names is renamed"
+    must resource set old MountPoints=renamed=/srv/old
+    must group online old --node n1
+    await 30 "its UUID is recorded" eval "ask -o json resource properties old --private | grep volume:renamed"
+    admin lvrename old renamed third-name
+    moves old n2
 }
 
 nested() {

@@ -15,6 +15,13 @@ pub const SETTING: &str = "for";
 pub const DISK: &str = "disk";
 /// The partition number or the UUID of the logical volume behind a mount point that names neither.
 pub const VOLUME: &str = "volume";
+/// The present name of that logical volume, for resource hosts that do not know this record.
+pub const VOLUME_NAME: &str = "name";
+
+/// Returns the key for the UUID of a logical volume that a mount point names.
+pub fn named_volume(name: &str) -> String {
+    format!("{VOLUME}:{name}")
+}
 
 /// The code of a description that has only properties, and leaves the status of its resource as it is.
 pub const KEEP_STATUS: u32 = u32::MAX;

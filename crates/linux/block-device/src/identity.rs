@@ -1,7 +1,7 @@
 //! Finds the names of devices that mean the same on every node and at any time. Reads only `/sys` and `/dev`.
 
 use crate::sysfs::names_in;
-use crate::{Machine, Mount, Stack, luks};
+use crate::{Machine, Mount, Stack, luks, lvm};
 use std::collections::BTreeSet;
 
 const BY_ID: &str = "/dev/disk/by-id";
@@ -64,6 +64,15 @@ impl Machine {
             Some(uuid) => uuid.get(uuid.len().checked_sub(LVM_UUID_LENGTH)?..).map(str::to_owned),
             None => self.partition_of(&device).map(|(_, number)| number),
         }
+    }
+
+    /// Returns `GROUP/VOLUME` for the logical volume with this UUID, if it is one of these or directly below one.
+    pub fn volume_name(&self, volumes: &[ActiveVolume], uuid: &str) -> Option<String> {
+        let mut devices = volumes.iter().flat_map(|it| self.slaves(&it.device).into_iter().chain([it.device.clone()]));
+        let has_uuid = |device: &String| {
+            uuid.len() == LVM_UUID_LENGTH && self.mapper_uuid(device).is_some_and(|it| it.ends_with(uuid))
+        };
+        Some(lvm::name_of_map(&self.attribute(&devices.find(has_uuid)?, "dm/name")?))
     }
 
     /// Returns the layers that nothing is built on, and what is mounted.

@@ -183,7 +183,7 @@ pub(crate) fn warnings(disk: &Disk, stack: &Stack) -> Vec<String> {
     let volumes = || stack.layers().filter(|layer| layer.mapper_uuid.as_ref().is_some_and(|it| it.contains("LVM-")));
     let pools = volumes().filter_map(|layer| layer.mapper_name.as_ref()).filter(|name| name.contains("-tpool"));
     let pool_warning = |name: &String| match program::run("dmsetup", &["status", "--noflush", "--", name]) {
-        Ok(status) => Some(format!("the thin pool {name} {}", pool_problem(&status)?)),
+        Ok(status) => Some(format!("the thin pool {} {}", name_of_map(name), pool_problem(&status)?)),
         Err(failure) => Some(format!("the thin pool {name} cannot be checked: {}", failure.stderr())),
     };
     let mut found = Vec::from_iter(pools.filter_map(pool_warning));
@@ -193,6 +193,11 @@ pub(crate) fn warnings(disk: &Disk, stack: &Stack) -> Vec<String> {
         found.push(format!("the LVM commands of this node do not see {}: vgimportdevices --all", disk.display_name()));
     }
     found
+}
+
+/// Converts a name in `/dev/mapper` to `GROUP/VOLUME`. LVM doubles the hyphens within each part, and may add a layer.
+pub(crate) fn name_of_map(name: &str) -> String {
+    Vec::from_iter(name.replace("--", " ").split('-').take(2)).join("/").replace(' ', "-")
 }
 
 /// Reads a line of `dmsetup status` (the kernel's Documentation/admin-guide/device-mapper/thin-provisioning.rst).

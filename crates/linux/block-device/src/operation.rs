@@ -123,7 +123,7 @@ pub struct Activation {
     pub is_raw: bool,
     /// The ids of the disks that the volume group had last time. They tell a disk from a snapshot of it.
     pub known_ids: Vec<String>,
-    /// The partition number or the UUID of the logical volume that [`VolumeSelector::Only`] has selected last time.
+    /// The partition number or the UUID of the logical volume that `volume` has selected last time.
     #[serde(default)]
     pub last_volume: String,
     /// Prefix of the names of LUKS devices.

@@ -6,14 +6,18 @@
 
 use model::property::Access;
 use model::{Feature, Version, property};
-use resource_schema::Start;
 use resource_schema::ocf::AgentName;
+use resource_schema::storage_in_use::{STORAGE_IN_USE, VOLUME, VOLUME_NAME, values};
+use resource_schema::{MOUNT_POINTS, PHYSICAL_DISK, Start};
 
 /// Makes the start fail if it needs more than a host of this version supports. Properties that only the cluster sets
 /// have no effect on a host.
 pub fn adapt(start: &mut Start, host: Version) {
     if u32::from(host.level) >= start.level {
         return;
+    }
+    if !host.supports(Feature::StorageInUse) {
+        name_recorded_volume(start);
     }
     let known = resource_schema::implementation(&start.type_name);
     let is_newer_property = |name: &&String| {
@@ -36,6 +40,17 @@ pub fn adapt(start: &mut Start, host: Version) {
     start.type_name = format!(
         "{unknown}, because the resource host of this node is older: quorate node drain, then systemctl restart quorate"
     );
+}
+
+/// Turns a mount point that names no volume into one that names the volume of last time.
+fn name_recorded_volume(start: &mut Start) {
+    let record = if start.type_name == PHYSICAL_DISK { start.list(STORAGE_IN_USE.name) } else { &[] };
+    let partition = values(record, VOLUME).filter(|it| it.parse::<u32>().is_ok());
+    let Some(volume) = values(record, VOLUME_NAME).chain(partition).next().map(str::to_owned) else { return };
+    let mounts = start.properties.iter_mut().filter(|(name, _)| name == MOUNT_POINTS);
+    for item in mounts.flat_map(|(_, value)| value.texts_mut()).filter(|item| item.trim().starts_with('/')) {
+        *item = format!("{volume}={}", item.trim());
+    }
 }
 
 #[cfg(test)]

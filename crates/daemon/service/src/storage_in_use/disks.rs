@@ -6,7 +6,9 @@ use crate::cluster_disks;
 use block_device::{ActiveVolume, Machine, Mount, Stack};
 use cluster_state::State;
 use model::{Attempt, ResourceId, ResourceState};
-use resource_schema::storage_in_use::{DISK, SETTING, STORAGE_IN_USE, VOLUME, is_for};
+use resource_schema::storage_in_use::{
+    DISK, SETTING, STORAGE_IN_USE, VOLUME, VOLUME_NAME, is_for, named_volume, values,
+};
 use resource_schema::types::virtual_machine::IMAGE;
 use resource_schema::{DISK_ID, MOUNT_POINTS, PHYSICAL_DISK, VIRTUAL_MACHINE};
 use std::collections::BTreeMap;
@@ -71,7 +73,8 @@ fn record(
     }
     let disks = machine.data_disks(&known[&key].volumes);
     let items = known[&key].items.iter().cloned().chain(disks.iter().map(|id| format!("{DISK}={id}")));
-    (!disks.is_empty()).then(|| items.collect())
+    let name = values(&known[&key].items, VOLUME).find_map(|uuid| machine.volume_name(&known[&key].volumes, uuid));
+    (!disks.is_empty()).then(|| items.chain(name.map(|it| format!("{VOLUME_NAME}={it}"))).collect())
 }
 
 fn observe(state: &State, state_dir: &Path, id: ResourceId) -> Option<Observed> {
@@ -89,5 +92,10 @@ fn observe(state: &State, state_dir: &Path, id: ResourceId) -> Option<Observed> 
     };
     let volume = mounts.iter().filter(is_unnamed).find_map(|mount| machine.volume_of(&stack, mount));
     let items = [format!("{SETTING}={}", setting.trim())].into_iter().chain(volume.map(|it| format!("{VOLUME}={it}")));
-    Some(Observed { items: items.collect(), volumes: machine.active_volumes(&stack, &mounts) })
+    let named = start.list(MOUNT_POINTS).iter().filter_map(|item| {
+        let (name, point) = item.trim().split_once('=').filter(|(name, _)| !name.starts_with('/'))?;
+        let volume = machine.volume_of(&stack, os::mounts::at(&mounts, Path::new(point.trim())).pop()?)?;
+        Some(format!("{}={volume}", named_volume(name.trim())))
+    });
+    Some(Observed { items: items.chain(named).collect(), volumes: machine.active_volumes(&stack, &mounts) })
 }

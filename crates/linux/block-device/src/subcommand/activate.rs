@@ -59,8 +59,12 @@ fn activate_logical_volume(
     last: &str,
 ) -> Result<String, DiskError> {
     let volumes = lvm.logical_volumes()?;
-    let as_last_time = volumes.iter().find(|volume| name.is_none() && volume.uuid() == last);
-    let volume = as_last_time.map_or_else(|| lvm::select(&volumes, name), Ok)?;
+    let volume = match (lvm::select(&volumes, name), volumes.iter().find(|volume| volume.uuid() == last)) {
+        // A restored copy takes the place of a volume by getting its name.
+        (Ok(named), _) if name.is_some() => named,
+        (_, Some(as_last_time)) => as_last_time,
+        (selected, None) => selected?,
+    };
     lvm.activate(volume)?;
     // LVM reports success if a volume with the same UUID is active on a copy of the disk.
     volume.device(&Stack::on_disks(machine, disks)).ok_or_else(|| {

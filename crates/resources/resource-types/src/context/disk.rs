@@ -44,8 +44,8 @@ pub struct Layers {
     pub known_disks: Vec<String>,
     /// The logical volumes to activate without mounting them.
     pub logical_volumes: Vec<String>,
-    /// The volume that a mount point without a name has had last time.
-    pub last_volume: String,
+    /// The property that says which volumes were mounted last time.
+    pub storage_in_use: Vec<String>,
     pub passphrase: String,
 }
 

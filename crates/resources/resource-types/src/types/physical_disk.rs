@@ -19,7 +19,7 @@ use crate::{Call, Context, Failure, ResourceType, StatusUpdate};
 use model::disk_controls::{GROW, GrowRequest};
 use model::{Value, Version, Win32Code};
 use resource_schema::Start;
-use resource_schema::storage_in_use::{STORAGE_IN_USE, VOLUME, values};
+use resource_schema::storage_in_use::STORAGE_IN_USE;
 use resource_schema::types::physical_disk::{
     ADDITIONAL_DISKS, DISK_ID, LOGICAL_VOLUMES, LUKS_PASSPHRASE, MOUNT_POINTS, NODE_IS_SILENT, SHARED_VOLUME,
     USE_RESERVATIONS, VOLUME_GROUP_DISKS, WITNESS_DISK,
@@ -89,7 +89,7 @@ fn read_layers(start: &Start) -> Result<Option<Layers>, ConfigError> {
     Ok(Some(Layers {
         additional_disks: items(start, ADDITIONAL_DISKS),
         known_disks: items(start, VOLUME_GROUP_DISKS),
-        last_volume: values(start.list(STORAGE_IN_USE.name), VOLUME).collect(),
+        storage_in_use: items(start, STORAGE_IN_USE.name),
         logical_volumes: logical_volumes(start)?,
         passphrase: start.text(LUKS_PASSPHRASE).to_owned(),
     }))

@@ -10,6 +10,7 @@ use block_device::reservation::Claimant;
 use block_device::{Disk, DiskError, DiskErrorKind, DiskOperation};
 use model::Win32Code;
 use model::disk_controls::GrowRequest;
+use resource_schema::storage_in_use::{VOLUME, named_volume, values};
 use resource_types::{Context, DiskSpec, Failure, Stream, VolumeName};
 use std::rc::Rc;
 
@@ -151,13 +152,17 @@ impl AttemptDisks {
             let disk = self.machine.find_by_name(&self.device_names()[0]).unwrap_or_else(|| self.disks().remove(0));
             return disk.select(&volume.selector).map(str::to_owned).map_err(|error| to_failure(context, error));
         };
+        let key = match &volume.selector {
+            VolumeSelector::LogicalVolume(name) => named_volume(name),
+            _ => VOLUME.into(),
+        };
         loop {
             let activation = Activation {
                 disks: self.device_names(),
                 volume: volume.selector.clone(),
                 is_raw: volume.directory.is_none(),
                 known_ids: layers.known_disks.clone(),
-                last_volume: layers.last_volume.clone(),
+                last_volume: values(&layers.storage_in_use, &key).collect(),
                 name_prefix: format!("quorate-{}-", context.node.id),
             };
             let activated =
