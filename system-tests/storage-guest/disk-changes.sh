@@ -59,6 +59,8 @@ nested() {
     must group create tree --owner n1
     must disk add "$(id_of_lun 2)" --group tree --name inner --mount /srv/tree/inner
     on 1 touch /srv/tree/inner/marker
+    ln -s tree /srv/link
+    rejects "resolves to /srv/tree/new" disk add "$(id_of_lun 3)" --group tree --mount /srv/link/new
     must disk add "$(id_of_lun 3)" --group tree --name outer --mount /srv/tree
     await 60 "the inner disk is visible" on 1 ls /srv/tree/inner/marker
     must group online tree

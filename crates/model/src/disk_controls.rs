@@ -12,6 +12,8 @@ pub const IS_REACHABLE: u32 = 0x0220_0011;
 pub const CHECK_MACHINE_NEEDS: u32 = 0x0220_0015;
 /// For a Libvirt Domain that is not online: forgets which images it has last used.
 pub const RESET_IMAGES: u32 = 0x0160_001A;
+/// For the type: returns the path that is the input, with its symbolic links resolved on the node.
+pub const RESOLVE_PATH: u32 = 0x0260_001E;
 
 #[derive(Clone, PartialEq, Eq, Default, Debug)]
 #[non_exhaustive]

@@ -9,8 +9,12 @@ use crate::render;
 use crate::view::{DiskView, ResourceView};
 use crate::wait::{self, ResourceGoal};
 use client::{Disk, DiskLayers, DiskPurpose, DisksReply, GrowRequest, Refusal, Reply, find_disk};
+use model::disk_controls::RESOLVE_PATH;
 use model::{ResourceState, Version, Win32Code};
+use proto::client::ControlResourceRequest;
 use resource_schema::PHYSICAL_DISK;
+use std::collections::BTreeSet;
+use std::path::Path;
 
 /// The kinds of content that `quorate disk list` shows for LVM and LUKS.
 const LVM: &str = "LVM2_member";
@@ -222,6 +226,7 @@ async fn add(session: &Session<'_>, disk: &Disk, new: NewDisk) -> Result<Resourc
 async fn create(session: &Session<'_>, disk: &Disk, new: NewDisk) -> Result<String, Failure> {
     let spare = session.client.spare_resource_of(disk).await?;
     check_usable(disk, &new)?;
+    check_mount_points(session, disk, &new.mount).await?;
     let mut layers = DiskLayers::default();
     layers.luks_secret = new.luks_secret;
     (layers.logical_volumes, layers.additional_disks) = (new.logical_volume, new.additional_disk);
@@ -235,6 +240,32 @@ async fn create(session: &Session<'_>, disk: &Disk, new: NewDisk) -> Result<Stri
         Some(spare) => spare.id,
         None => session.client.add_disk_with(new, &layers).await?,
     })
+}
+
+/// Rejects a directory behind a symbolic link. Where a node cannot say, the start of the disk rejects it.
+async fn check_mount_points(session: &Session<'_>, disk: &Disk, mounts: &[String]) -> Result<(), Failure> {
+    for mount in mounts {
+        let directory = mount.split_once('=').filter(|_| !mount.starts_with('/')).map_or(mount.as_str(), |it| it.1);
+        for node in BTreeSet::from_iter(disk.paths.iter().map(|path| &path.node).filter(|_| directory.starts_with('/')))
+        {
+            let request = ControlResourceRequest {
+                resource_type: PHYSICAL_DISK.into(),
+                node: node.clone(),
+                code: RESOLVE_PATH,
+                input: directory.as_bytes().to_vec().into(),
+                ..Default::default()
+            };
+            let Ok(reply) = session.client.control_resource(request).await else { continue };
+            let real = String::from_utf8_lossy(&reply.output);
+            if reply.code == 0 && Path::new(&*real) != Path::new(directory) {
+                let message = format!("{directory} resolves to {real} on {node}; mount the disk there");
+                return Err(
+                    Failure::refused(Win32Code::ERROR_INVALID_PARAMETER, message).next("quorate disk add --help")
+                );
+            }
+        }
+    }
+    Ok(())
 }
 
 /// Rejects LVM and LUKS that the cluster could not open. With other content beside them, they may not be meant.

@@ -8,7 +8,7 @@ use model::{ResourceId, Win32Code};
 use resource_host::{Origin, held_disks, origin_of};
 use resource_schema::types::{generic_application, scheduled_task};
 use resource_schema::{ADDRESS_TYPES, DRBD, NETWORK_NAME, PHYSICAL_DISK, VIRTUAL_MACHINE};
-use std::path::Path;
+use std::path::{Path, PathBuf};
 use std::time::Duration;
 use tokio::task::spawn_blocking;
 
@@ -59,4 +59,14 @@ pub(super) async fn is_reachable(input: &[u8]) -> Answer {
     let disk = Machine::default().paths_to(id).into_iter().next().ok_or(Win32Code::ERROR_CLUSTER_DISK_NOT_CONNECTED)?;
     let paths = cluster_disks::run::<Vec<String>>(DiskOperation::Probe { disk: disk.name }, PROBE_TIMEOUT).await;
     paths.map(|_| Vec::new()).map_err(|_| Win32Code::ERROR_NOT_READY)
+}
+
+pub(super) async fn resolve_path(input: &[u8]) -> Answer {
+    let path = PathBuf::from(str::from_utf8(input).map_err(|_| Win32Code::ERROR_INVALID_PARAMETER)?);
+    let resolve =
+        move || path.ancestors().find_map(|part| Some(part.canonicalize().ok()?.join(path.strip_prefix(part).ok()?)));
+    match tokio::time::timeout(PROBE_TIMEOUT, spawn_blocking(resolve)).await {
+        Ok(Ok(Some(real))) => Ok(PathBuf::from_iter(&real).into_os_string().into_encoded_bytes()),
+        _ => Err(Win32Code::ERROR_NOT_READY),
+    }
 }

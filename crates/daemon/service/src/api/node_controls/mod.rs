@@ -27,6 +27,7 @@ pub(super) enum Handler {
     DiskUsers(ResourceId),
     DiskIsReleased,
     DiskIsReachable,
+    ResolvePath,
     MachineNeeds,
     ResetImages(ResourceId),
     ReleaseLease(ResourceId),
@@ -61,6 +62,7 @@ pub(super) fn handler(state: &State, request: &ControlResourceRequest) -> Option
         (PHYSICAL_DISK, code) if disks::TYPE_CODES.contains(&code) => Some(Handler::AllDisks),
         (PHYSICAL_DISK, disk_controls::IS_RELEASED) => Some(Handler::DiskIsReleased),
         (PHYSICAL_DISK, disk_controls::IS_REACHABLE) => Some(Handler::DiskIsReachable),
+        (PHYSICAL_DISK, disk_controls::RESOLVE_PATH) => Some(Handler::ResolvePath),
         (VIRTUAL_MACHINE, disk_controls::CHECK_MACHINE_NEEDS) => Some(Handler::MachineNeeds),
         (APPLICATION | SCRIPT, code::VALIDATE_PATH) => Some(Handler::File),
         (APPLICATION, code::GET_UPDATE_OUTPUT) => Some(Handler::UpdateOutput),
@@ -87,6 +89,7 @@ impl Handler {
             Handler::DiskUsers(id) => disk_use::users(state, id).await,
             Handler::DiskIsReleased => disk_use::is_released(&api.settings.state_dir, input),
             Handler::DiskIsReachable => disk_use::is_reachable(input).await,
+            Handler::ResolvePath => disk_use::resolve_path(input).await,
             Handler::MachineNeeds => {
                 crate::validate::machine_needs::check(api).await;
                 Ok(Vec::new())
