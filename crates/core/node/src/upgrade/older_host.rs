@@ -58,35 +58,48 @@ mod tests {
     use super::*;
     use model::{Attempt, Epoch, GroupId, Guid, ResourceId, Value};
 
+    fn adapted(host: Version, type_name: &str, properties: &[(&str, Value)]) -> Start {
+        let mut start = Start {
+            resource: ResourceId(Guid([1; 16])),
+            resource_name: "web".into(),
+            type_name: type_name.into(),
+            group: GroupId(Guid([2; 16])),
+            group_name: "Web".into(),
+            epoch: Epoch(1),
+            attempt: Attempt(1),
+            properties: properties.iter().map(|(name, value)| ((*name).to_owned(), value.clone())).collect(),
+            looks_alive_ms: 5_000,
+            is_alive_ms: 60_000,
+            pending_timeout_ms: 180_000,
+            deadlock_timeout_ms: 300_000,
+            separate_monitor: false,
+            implementation: String::new(),
+            level: 4,
+            network_names: None,
+            checkpoints: Vec::new(),
+            continues: false,
+            freezable: false,
+            is_takeover: false,
+            secrets: Default::default(),
+        };
+        adapt(&mut start, host);
+        start
+    }
+
+    #[test]
+    fn older_host_is_told_the_name_of_the_recorded_volume() {
+        for (record, expected) in [("name=san/data", "san/data=/srv"), ("volume=2", "2=/srv"), ("volume=uuid", "/srv")]
+        {
+            let properties = [(MOUNT_POINTS, "/srv"), (STORAGE_IN_USE.name, record)]
+                .map(|(name, item)| (name, Value::MultiSz(vec![item.into()])));
+            assert_eq!(adapted(Version::THIRD, PHYSICAL_DISK, &properties).list(MOUNT_POINTS), [expected]);
+        }
+    }
+
     #[test]
     fn only_starts_that_need_a_newer_host_are_rejected() {
-        let of_type = |host, type_name: &str, properties: &[(&str, Value)]| {
-            let mut start = Start {
-                resource: ResourceId(Guid([1; 16])),
-                resource_name: "web".into(),
-                type_name: type_name.into(),
-                group: GroupId(Guid([2; 16])),
-                group_name: "Web".into(),
-                epoch: Epoch(1),
-                attempt: Attempt(1),
-                properties: properties.iter().map(|(name, value)| ((*name).to_owned(), value.clone())).collect(),
-                looks_alive_ms: 5_000,
-                is_alive_ms: 60_000,
-                pending_timeout_ms: 180_000,
-                deadlock_timeout_ms: 300_000,
-                separate_monitor: false,
-                implementation: String::new(),
-                level: 4,
-                network_names: None,
-                checkpoints: Vec::new(),
-                continues: false,
-                freezable: false,
-                is_takeover: false,
-                secrets: Default::default(),
-            };
-            adapt(&mut start, host);
-            start.type_name
-        };
+        let of_type =
+            |host, type_name: &str, properties: &[(&str, Value)]| adapted(host, type_name, properties).type_name;
         for later in ["File Share Witness", "ocf:heartbeat:nginx"] {
             assert!(of_type(Version::FIRST, later, &[]).ends_with("systemctl restart quorate"), "{later}");
         }
