@@ -52,7 +52,10 @@ refusals() {
     on 1 sh -c 'mkdir -p "/var/lib/libvirt/swtpm/$(virsh -q domuuid bad)/tpm2"'
     refused bad "the TPM state /var/lib/libvirt/swtpm/[-0-9a-f]* is not on"
     redefine "/dev/$(path_to 1 1 1)"
-    refused bad "name it by its path in /dev/disk/by-id"
+    # With this link, the takeover would use it instead of the kernel's name.
+    on 1 rm "$lun"
+    refused bad "/dev/disk/by-id"
+    on 1 ln -s "/dev/$(path_to 1 1 1)" "$lun"
 
     begin "domains that run, have saved memory or snapshots, or are defined twice are refused"
     redefine $VOLUME/bad.raw
