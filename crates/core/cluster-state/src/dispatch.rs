@@ -10,18 +10,10 @@ use model::Refused;
 
 impl Apply<'_> {
     pub(crate) fn apply_member(&mut self, command: &MemberCommand) -> Result<Reply, Refused> {
+        use MemberCommand::Join;
         match command {
             MemberCommand::Add(node) => self.change_membership(|apply| apply.add_node(node)),
-            MemberCommand::Join {
-                node,
-                incarnation,
-                release_key,
-                version,
-                pid,
-                versions,
-                ignore_persistent_state,
-                lost_lease,
-            } => {
+            Join { node, incarnation, release_key, version, pid, versions, ignore_persistent_state, lost_lease } => {
                 self.check_version(*node, *versions)?;
                 let start = StartOptions { ignore_persistent_state: *ignore_persistent_state, lost_lease: *lost_lease };
                 self.join_node(*node, *incarnation, release_key, version, *pid, start)?;

@@ -30,28 +30,22 @@ pub(super) fn to_wire(command: &MemberCommand) -> wire::NodeCommand {
 }
 
 fn variant_to_wire(command: &MemberCommand) -> Wire {
+    use MemberCommand::Join;
     match command {
         MemberCommand::Add(node) => Wire::Add(new_node_to_wire(node)),
-        MemberCommand::Join {
-            node,
-            incarnation,
-            release_key,
-            version,
-            pid,
-            versions,
-            ignore_persistent_state,
-            lost_lease,
-        } => Wire::Join(Join {
-            node: node.0,
-            incarnation: incarnation.0,
-            release_key: release_key.clone(),
-            version: version.clone(),
-            pid: *pid,
-            lowest_version: versions.lowest.as_dword(),
-            highest_version: versions.highest.as_dword(),
-            ignore_persistent_state: *ignore_persistent_state,
-            lost_lease: *lost_lease,
-        }),
+        Join { node, incarnation, release_key, version, pid, versions, ignore_persistent_state, lost_lease } => {
+            Wire::Join(wire::node_command::Join {
+                node: node.0,
+                incarnation: incarnation.0,
+                release_key: release_key.clone(),
+                version: version.clone(),
+                pid: *pid,
+                lowest_version: versions.lowest.as_dword(),
+                highest_version: versions.highest.as_dword(),
+                ignore_persistent_state: *ignore_persistent_state,
+                lost_lease: *lost_lease,
+            })
+        }
         &MemberCommand::Down { node, incarnation, generation, cause, silent_ms } => {
             Wire::Down(down_to_wire(node, incarnation, generation, cause, silent_ms))
         }
