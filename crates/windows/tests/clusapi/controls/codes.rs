@@ -31,6 +31,11 @@ fn now() -> u64 {
     SystemTime::now().duration_since(UNIX_EPOCH).expect("it is later").as_secs()
 }
 
+/// Exact until 2100, because every fourth year is a leap year until then.
+fn year_of(unix_seconds: u64) -> u64 {
+    1970 + (unix_seconds / 86_400 * 4 + 2) / 1461
+}
+
 trait Number {
     fn number(self) -> u32;
 }
@@ -249,7 +254,8 @@ fn state_change_and_move_times_are_reported() {
         assert_eq!(u32::from_le_bytes(bytes[24..28].try_into().unwrap()), to);
         assert!(u64::from_le_bytes(bytes[..8].try_into().unwrap()) > 0);
         let year = u16::from_le_bytes([bytes[8], bytes[9]]);
-        assert_eq!(u64::from(year), 1970 + started_at / 31_556_952, "the year of now, but for its last hours");
+        let years = year_of(started_at)..=year_of(now());
+        assert!(years.contains(&year.into()), "{year} is not in {years:?}");
         OfflineClusterGroup(group);
         wait_for_group(group, ClusterGroupOffline);
         assert_eq!(numbers(&of_group.query(stable, &[])), [ERROR_GROUP_NOT_ONLINE.0]);
