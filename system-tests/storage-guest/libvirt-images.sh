@@ -77,6 +77,7 @@ listed() {
     await 180 "it runs elsewhere" is_online crm != n1
     recovers
     [ "$(virsh_of crm snapshot-current --name)" = new ] || fail "the snapshots are lost: $(ask resource log crm)"
+    ask group move crm --plan 2>&1 | grep "lists snapshots" || fail "the plan expects a migration: $(ask group move crm --plan 2>&1)"
     virsh_of crm snapshot-revert old || fail "it cannot be reverted"
     qemu=$(qemu_of "$(number_of_owner crm)" crm)
     virsh_of crm snapshot-delete old --children || fail "the snapshots cannot be deleted"

@@ -94,7 +94,7 @@ impl Simulation {
             if let Some(incarnation) =
                 self.state.active_incarnation(node).filter(|_| !self.failed_nodes.contains(&node))
             {
-                let problem = String::new();
+                let problem = self.state.expected_copy_failure(resource).unwrap_or_default().to_owned();
                 self.apply(MemberCommand::MemoryCopied { node, incarnation, resource, attempt, problem });
             }
         }

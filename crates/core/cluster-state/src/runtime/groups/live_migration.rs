@@ -14,7 +14,7 @@ use model::{
     Attempt, Epoch, Feature, GroupId, Incarnation, Message, NodeId, Refused, ResourceId, ResourceState, Value, Version,
     Win32Code, message,
 };
-use resource_schema::types::libvirt_domain::DOMAIN_XML;
+use resource_schema::types::libvirt_domain::{DOMAIN_XML, SNAPSHOTS};
 use resource_schema::types::physical_disk::{LOGICAL_VOLUMES, LUKS_PASSPHRASE, MOUNT_POINTS};
 use resource_schema::types::virtual_machine::prevents_live_migration;
 use resource_schema::{PHYSICAL_DISK, ResourceClass, Start};
@@ -196,6 +196,13 @@ impl State {
             && !self.is_about_to_stop(self.group(group).owner)
             && (cause != MoveCause::Unhealthy || self.owner_health(group).is_fit())
             && !self.private_sz(machine, DOMAIN_XML).is_some_and(|xml| xml.contains("</tpm>"))
+    }
+
+    /// Returns why the copy of the machine's memory will fail, if that is known beforehand.
+    pub(crate) fn expected_copy_failure(&self, machine: ResourceId) -> Option<&'static str> {
+        let Value::MultiSz(listed) = self.explicit_private(machine, SNAPSHOTS)? else { return None };
+        let has_snapshot = listed.iter().any(|xml| xml.contains("</domainsnapshot>"));
+        has_snapshot.then_some("libvirt does not migrate a domain while it lists snapshots of it")
     }
 
     /// Returns whether nodes report what they lack for this resource, along with their missing volumes.
