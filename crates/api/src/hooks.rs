@@ -4,3 +4,4 @@ pub const ON_ACTIVE: &str = "OnActiveCommand";
 pub const ON_STANDBY: &str = "OnStandbyCommand";
 pub const USER: &str = "HookUser";
 pub const TIMEOUT: &str = "HookTimeout";
+pub const STYLE: &str = "HookStyle";

@@ -69,6 +69,10 @@ pub enum Feature {
     MountOrder,
     /// Nodes record which disks, volumes and images a resource uses (policies 28.4).
     StorageInUse,
+    /// A group fails back when a node has its network again (policies 7.16).
+    LinkFailback,
+    /// A group remembers the nodes that it has left because of a fault, for its hooks.
+    FaultHistory,
 }
 
 impl Feature {
@@ -92,6 +96,8 @@ impl Feature {
             | Feature::IdentityHistory
             | Feature::MigrationChecks
             | Feature::MountOrder
+            | Feature::LinkFailback
+            | Feature::FaultHistory
             | Feature::StorageInUse => Version::FOURTH,
         }
     }

@@ -194,6 +194,7 @@ properties! {
         FORBIDDEN_NODES: Vec<String> = "ForbiddenNodes";
         GROUP_START_DELAY: u32 = "GroupStartDelay";
         GROUP_TYPE: u32 = "GroupType";
+        HOOK_STYLE: u32 = "HookStyle";
         HOOK_TIMEOUT: u32 = "HookTimeout";
         HOOK_USER: String = "HookUser";
         LOCKED_FROM_MOVING: u32 = "LockedFromMoving";
@@ -201,6 +202,7 @@ properties! {
         NODE_CHECKS: Vec<String> = "NodeChecks";
         ON_ACTIVE_COMMAND: String = "OnActiveCommand";
         ON_STANDBY_COMMAND: String = "OnStandbyCommand";
+        OWNER_SELECTION: u32 = "OwnerSelection";
         PERSISTENT_STATE: u32 = "PersistentState";
         PLACEMENT_OPTIONS: u32 = "PlacementOptions";
         PREFERRED_SITE: String = "PreferredSite";
@@ -235,6 +237,7 @@ properties! {
         RESTART_THRESHOLD: u32 = "RestartThreshold";
         RETRY_PERIOD_ON_FAILURE: u32 = "RetryPeriodOnFailure";
         SEPARATE_MONITOR: u32 = "SeparateMonitor";
+        START_FAILURE_IS_FATAL: u32 = "StartFailureIsFatal";
         STATUS_INFORMATION: u64 = "StatusInformation";
         TYPE: String = "Type";
     }

@@ -755,4 +755,7 @@ message_table! {
     1050 LacksRequirement { what resource } "lacks the {what}, which \"{resource}\" needs";
     // Rolling restarts.
     1051 CopyIsRestarted { copy } "\"{copy}\" is being restarted";
+    // Restarts as in Pacemaker.
+    1052 ItsStartFailureIsFatal {} "It has StartFailureIsFatal=1";
+    1053 AnyNumber {} "any number";
 }

@@ -45,6 +45,7 @@ impl Apply<'_> {
         }
         let before = self.state.link_states();
         let missed = self.state.waiting_for_preconditions(node);
+        let links = self.state.awaited_links();
         let chosen = self.state.chosen_adapters(node, &adapters);
         self.set_adapters(node, adapters.clone());
         let mut draft = Draft::new(self.state);
@@ -56,6 +57,7 @@ impl Apply<'_> {
         self.resume_waiting(node, &missed);
         self.move_cut_off_addresses();
         self.watch_carriers();
+        self.fail_back_to_reconnected(links);
         Ok(Reply::Done)
     }
 

@@ -8,6 +8,7 @@ use super::{
     ClusterConfig, Config, Demands, FailbackWindow, GroupConfig, GroupKind, LeasesByDistance, NodeConfig,
     ResourceConfig, TypeConfig, WitnessConfig,
 };
+use super::{OWNER_SELECTION, START_FAILURE_IS_FATAL};
 use api::keys::{self, Object};
 use api::node_check::STOP_WHEN_CHECKS_FAIL;
 use model::ObjectKind;
@@ -247,6 +248,7 @@ impl Config {
             kind: self.read_kind(reader)?,
             checks: self.read_checks(reader),
             stop_when_checks_fail: self.level_3_value(reader, STOP_WHEN_CHECKS_FAIL) == Some(&Value::Dword(1)),
+            takes_best_owner: self.is_on_from_level_4(reader, OWNER_SELECTION),
             failback_window: reader.failback_window()?,
             core: self.cluster.cluster_group == Some(id) || self.cluster.available_storage == Some(id),
             deleting: reader.dword(keys::DELETING)?.unwrap_or(0) != 0,
@@ -274,6 +276,10 @@ impl Config {
     /// Returns a value that has a meaning from functional level 3 on, and is user data below it.
     pub(super) fn level_3_value<'a>(&self, reader: &KeyReader<'a>, name: &str) -> Option<&'a Value> {
         reader.key.value(name).filter(|_| self.cluster.version >= Version::THIRD)
+    }
+
+    fn is_on_from_level_4(&self, reader: &KeyReader<'_>, name: &str) -> bool {
+        self.cluster.version >= Version::FOURTH && reader.key.value(name) == Some(&Value::Dword(1))
     }
 
     fn derive_resource(&mut self, id: ResourceId, reader: Option<KeyReader<'_>>) -> Result<(), Corruption> {
@@ -315,6 +321,7 @@ impl Config {
             in_maintenance: reader.dword(keys::MAINTENANCE_MODE)?.unwrap_or(0) != 0,
             core: reader.dword(keys::FLAGS)?.unwrap_or(0) & keys::FLAG_CORE != 0,
             // Before level 3 this value is user data and may have any type.
+            start_failure_is_fatal: self.is_on_from_level_4(&reader, START_FAILURE_IS_FATAL),
             freezable: reader.dword("Freezable").ok().flatten() != Some(0),
             // Placeholders, overwritten from the numeric properties below.
             persistent_online: None,

@@ -186,6 +186,9 @@ pub struct Demands {
     pub restricted: u32,
 }
 
+pub(crate) const OWNER_SELECTION: &str = "OwnerSelection";
+pub(crate) const START_FAILURE_IS_FATAL: &str = "StartFailureIsFatal";
+
 /// A group, from `Groups\<guid>`.
 #[derive(Clone, PartialEq, Debug)]
 pub struct GroupConfig {
@@ -196,6 +199,8 @@ pub struct GroupConfig {
     /// NodeChecks (policies 32).
     pub checks: Vec<CheckReference>,
     pub stop_when_checks_fail: bool,
+    /// OwnerSelection is `best` (policies 9.53).
+    pub takes_best_owner: bool,
     pub preferred_owners: Vec<NodeId>,
     /// The group's resources, in the order in which they were added.
     pub resources: Vec<ResourceId>,
@@ -290,6 +295,8 @@ pub struct ResourceConfig {
     pub is_alive_ms: u32,
     pub separate_monitor: bool,
     pub freezable: bool,
+    /// StartFailureIsFatal (policies 5.20).
+    pub start_failure_is_fatal: bool,
     /// Maintenance mode: until it is cleared, health checks are ignored and a resource that stops by itself is not
     /// recovered.
     pub in_maintenance: bool,

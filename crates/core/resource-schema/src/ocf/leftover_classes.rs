@@ -29,6 +29,9 @@ const DAEMONS: &str = "\
     proftpd rabbitmq-cluster redis rsyncd rsyslog slapd sybaseASE syslog-ng tomcat varnish vsftpd zabbixserver \
     Stateful conntrackd mariadb rabbitmq-server-ha";
 
+/// Settings that affect only the traffic of their own node, so the next owner need not wait until they are removed.
+const LOCAL_SETTINGS: &str = "Route SendArp";
+
 /// Agents whose server is always a descendant of their own process.
 const FORKING: &str = "pgsqlms";
 
@@ -66,6 +69,9 @@ pub(super) fn leftover(resource: &ResourceSettings<'_>) -> Leftover {
     let has_classes = resource.has_level(Version::THIRD);
     if has_classes && provider == "heartbeat" && is_listed(FORKING, &name) {
         return Leftover::Nothing;
+    }
+    if resource.has_level(Version::FOURTH) && provider == "heartbeat" && is_listed(LOCAL_SETTINGS, &name) {
+        return Leftover::Fenced;
     }
     let is_exclusive = match has_classes {
         true => is_listed(EXCLUSIVE, &name),

@@ -54,6 +54,13 @@ pub(in crate::property) const GROUP: &[Property] = &[
     dword("GroupStartDelay", 0, Within(0, 1_800_000), "delay before the group is brought online").unit("ms"),
     dword("GroupType", 9999, Any, "what the group is for (CLUSGROUP_TYPE)").read_only(),
     dword(
+        "HookStyle",
+        0,
+        Listed(&[(0, "owner"), (1, "keepalived")]),
+        "with keepalived, hooks also notify a standby of its faults and its stop, and are never killed",
+    )
+    .since(4),
+    dword(
         "HookTimeout",
         60_000,
         Within(10, 3_600_000),
@@ -67,6 +74,13 @@ pub(in crate::property) const GROUP: &[Property] = &[
     list("NodeChecks", "node checks whose failure forbids a node (NAME) or lowers its rank (NAME:WEIGHT)").since(3),
     text("OnActiveCommand", "shell command that a node runs when the group has come online there").since(3),
     text("OnStandbyCommand", "shell command that a node runs when it loses the group, or starts without it").since(3),
+    dword(
+        "OwnerSelection",
+        0,
+        Listed(&[(0, "next"), (1, "best")]),
+        "with best, every start and failover takes the first preferred owner that is available, and waits for no other",
+    )
+    .since(4),
     dword("PersistentState", 0, SWITCH, "bring the group online when the cluster forms"),
     dword("PlacementOptions", 0, SWITCH, "no effect; in WSFC: 1 excludes the group from balancing"),
     text("PreferredSite", "name of the preferred site"),

@@ -54,7 +54,12 @@ pub(in crate::property) const RESOURCE: &[Property] = &[
     ),
     dword("RestartDelay", 500, Any, "delay before a restart").unit("ms"),
     dword("RestartPeriod", 900_000, Any, "period over which restarts count towards RestartThreshold").unit("ms"),
-    dword("RestartThreshold", 3, Any, "maximum number of restarts within RestartPeriod before the group fails over"),
+    dword(
+        "RestartThreshold",
+        3,
+        Any,
+        "maximum number of restarts within RestartPeriod before the group fails over; 0xFFFFFFFF for no limit",
+    ),
     dword(
         "RetryPeriodOnFailure",
         3_600_000,
@@ -63,6 +68,7 @@ pub(in crate::property) const RESOURCE: &[Property] = &[
     )
     .unit("ms"),
     dword("SeparateMonitor", 0, SWITCH, "run in a resource host of its own"),
+    dword("StartFailureIsFatal", 0, SWITCH, "fail over after a start that fails, even if restarts are left").since(4),
     qword("StatusInformation", 0, "bits of CLUSRES_STATUS").read_only(),
     text("Type", "name of the resource type").read_only(),
 ];

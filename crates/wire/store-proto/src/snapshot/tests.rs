@@ -249,12 +249,8 @@ fn add_groups(runtime: &mut Runtime) {
         MoveCause::Cancelled,
         MoveCause::Failback,
     ];
-    let provider_wait = Some(ProviderWait {
-        since: ClusterTime(1),
-        provider: Provider::Group(GroupId(id(1))),
-        until: None,
-        timed_out: true,
-    });
+    let provider = Provider::Group(GroupId(id(1)));
+    let provider_wait = Some(ProviderWait { since: ClusterTime(1), provider, until: None, timed_out: true });
     let stages = [StartStage::ForNode, StartStage::ForTurn, StartStage::InProgress].into_iter().cycle();
     for ((number, why), stage) in causes.into_iter().enumerate().zip(stages) {
         let moving = Some(Moving { to: NodeId(1), why, flags: MoveFlags::NONE });

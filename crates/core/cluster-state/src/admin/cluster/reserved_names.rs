@@ -1,6 +1,7 @@
 //! Keeps an upgrade from turning application data into settings that start programs or reset machines
 //! (policies 18.16).
 
+use crate::config::{OWNER_SELECTION, START_FAILURE_IS_FATAL};
 use crate::state::State;
 use api::copies::{COPIES, COPY_NODE, COPY_OF};
 use api::node_check::{GROUP_CHECKS, NODE_CHECKS, STOP_WHEN_CHECKS_FAIL};
@@ -9,12 +10,15 @@ use model::hive::{Key, join};
 use model::watchdog::TIMEOUT_PROPERTY;
 use model::{Feature, Refused, Version, Win32Code, message, shell_word};
 
-const RESERVED_VALUES: [(&str, &[&str]); 2] = [
+const RESERVED_VALUES: [(Version, &str, &[&str]); 4] = [
     (
+        Version::THIRD,
         keys::GROUPS,
         &[COPIES, COPY_OF, COPY_NODE, GROUP_CHECKS, STOP_WHEN_CHECKS_FAIL, hooks::ON_ACTIVE, hooks::ON_STANDBY],
     ),
-    (keys::RESOURCES, &[COPY_OF]),
+    (Version::THIRD, keys::RESOURCES, &[COPY_OF]),
+    (Version::FOURTH, keys::GROUPS, &[OWNER_SELECTION, hooks::STYLE]),
+    (Version::FOURTH, keys::RESOURCES, &[START_FAILURE_IS_FATAL]),
 ];
 
 impl State {
@@ -30,16 +34,13 @@ impl State {
         if version == Feature::WatchdogFencing.since() && is_in_root(TIMEOUT_PROPERTY) {
             return refuse("", TIMEOUT_PROPERTY);
         }
-        if version != Version::THIRD {
-            return Ok(());
-        }
-        for (class, names) in RESERVED_VALUES {
+        for (_, class, names) in RESERVED_VALUES.into_iter().filter(|(since, ..)| *since == version) {
             for key in self.hive.key(class).into_iter().flat_map(Key::subkeys) {
                 if let Some(name) = names.iter().find(|name| key.value(name).is_some()) {
                     return refuse(&join(class, key.name()), name);
                 }
             }
         }
-        self.hive.key(NODE_CHECKS).map_or(Ok(()), |_| refuse(NODE_CHECKS, ""))
+        self.hive.key(NODE_CHECKS).filter(|_| version == Version::THIRD).map_or(Ok(()), |_| refuse(NODE_CHECKS, ""))
     }
 }

@@ -492,7 +492,7 @@ impl State {
     /// Returns the node that the group waits for: one that is Down and preferred over all nodes that are Up. `None`
     /// after the deadline.
     pub(crate) fn awaited_node(&self, group: GroupId) -> Option<NodeId> {
-        self.runtime.startup.preferred_until?;
+        self.runtime.startup.preferred_until.filter(|_| !self.config.group(group).takes_best_owner)?;
         let preferences = self.start_preferences(group);
         let up = preferences.iter().position(|node| self.node_state(*node) == NodeState::Up);
         let better = &preferences[..up.unwrap_or(preferences.len())];

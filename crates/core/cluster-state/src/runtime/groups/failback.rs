@@ -74,7 +74,7 @@ impl Apply<'_> {
         let failback = runtime.failback;
         // A moving group, including one that returns to a resumed node, is checked once it has arrived.
         let moving = runtime.moving.is_some_and(|moving| {
-            failback.is_none() || matches!(moving.why, MoveCause::Resumed | MoveCause::Unhealthy)
+            failback.is_none() || moving.why == MoveCause::Resumed || self.state.may_return_after(moving.why)
         });
         if moving || (failback.is_none() && !config.failback_allowed) {
             return false;

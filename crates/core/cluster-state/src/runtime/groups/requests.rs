@@ -28,7 +28,8 @@ impl Apply<'_> {
         self.state.check_group_idle(group)?;
         let owner = self.state.group(group).owner;
         let ignore_rules = flags.has(OnlineGroupFlags::IGNORE_AFFINITY_RULE);
-        let best = flags.has(OnlineGroupFlags::BEST_POSSIBLE_NODE).then(|| self.state.best_node(group));
+        let wants_best = flags.has(OnlineGroupFlags::BEST_POSSIBLE_NODE) || self.state.starts_on_best_node(group);
+        let best = wants_best.then(|| self.state.best_node(group));
         let node = match node.or(best) {
             Some(node) => node,
             // The group is waiting for another node, but the request does not wait.

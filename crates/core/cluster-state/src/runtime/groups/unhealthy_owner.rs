@@ -66,6 +66,16 @@ impl Apply<'_> {
             }
         }
     }
+
+    /// Lets those of the groups fail back whose owner is no longer healthier than a node that they prefer (policies 9.53).
+    pub(crate) fn fail_back_from_worsened(&mut self, node: NodeId, groups: Vec<GroupId>) {
+        for group in groups {
+            let applies = self.state.config.group(group).takes_best_owner && self.state.group(group).owner == node;
+            if applies && let Some(target) = self.state.failback_target(group) {
+                self.fail_back_to_recovered(target, [group]);
+            }
+        }
+    }
 }
 
 impl State {
@@ -104,11 +114,16 @@ impl State {
     fn would_fail_back_to(&self, group: GroupId, node: NodeId) -> bool {
         let (config, runtime) = (self.config.group(group), self.group(group));
         match runtime.moving {
-            Some(moving) if moving.why == MoveCause::Unhealthy => {
+            Some(moving) if self.may_return_after(moving.why) => {
                 config.failback_allowed && config.preferred_owners.contains(&node)
             }
             _ => !runtime.waits_for_node() && self.failback_target(group) == Some(node),
         }
+    }
+
+    /// Returns whether a move is for a problem of the owner whose end brings the group back.
+    pub(super) fn may_return_after(&self, why: MoveCause) -> bool {
+        why == MoveCause::Unhealthy || matches!(why, MoveCause::CutOff(_)) && self.supports(Feature::LinkFailback)
     }
 
     /// Returns whether the group, or a copy that it depends on, is in maintenance mode (policies 32.9).
@@ -147,11 +162,9 @@ impl State {
         let health = self.target_health(group, to);
         // A demotion may have cost the previous owner its score, so a switchover cannot be compared with it.
         let is_switchover = why == MoveCause::Requested && self.roles_of(group).next().is_some();
-        if is_switchover || !why.is_drain() && why != MoveCause::Unhealthy && health > self.owner_health(group) {
-            health.weight
-        } else {
-            0
-        }
+        let is_temporary =
+            why.is_drain() || self.may_return_after(why) || self.lacks_link(group, self.group(group).owner);
+        if is_switchover || !is_temporary && health > self.owner_health(group) { health.weight } else { 0 }
     }
 
     /// Returns the groups that would leave their owners if a better node became available.

@@ -5,7 +5,7 @@
 use crate::apply::Apply;
 use crate::runtime::resources::preconditions::OWNER_GRACE_MS;
 use crate::state::State;
-use model::{Feature, GroupId, ResourceId, ResourceState};
+use model::{Feature, GroupId, NodeId, ResourceId, ResourceState};
 
 impl Apply<'_> {
     /// Starts or cancels the grace periods, after a change of adapters or of the nodes that could take a group.
@@ -38,9 +38,26 @@ impl Apply<'_> {
             self.move_cut_off_address(address, &network, "policies 36.2");
         }
     }
+
+    /// Lets groups return to the nodes whose links are back (policies 7.16). `missed` is the result of
+    /// [`State::awaited_links`] from before the change.
+    pub(crate) fn fail_back_to_reconnected(&mut self, missed: Vec<(GroupId, NodeId)>) {
+        for (group, node) in missed {
+            if !self.state.lacks_link(group, node) {
+                self.fail_back_to_recovered(node, [group]);
+            }
+        }
+    }
 }
 
 impl State {
+    /// Returns the groups that move by themselves, each with the nodes that lack one of its links.
+    pub(crate) fn awaited_links(&self) -> Vec<(GroupId, NodeId)> {
+        let groups = self.config.groups.values().filter(|it| it.failback_allowed || self.depends_on_node_health(it.id));
+        let pairs = groups.flat_map(|group| self.staying_nodes().map(|node| (group.id, node)));
+        pairs.filter(|(group, node)| self.lacks_link(*group, *node)).collect()
+    }
+
     fn address_without_carrier(&self, group: GroupId) -> Option<(ResourceId, String)> {
         let owner = self.group(group).owner;
         let mut online =

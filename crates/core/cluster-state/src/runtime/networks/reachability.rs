@@ -26,10 +26,11 @@ impl Apply<'_> {
         let interfaces: BTreeSet<NetInterfaceId> = interfaces.iter().filter(exists).copied().collect();
         let has_changed = self.state.unreachable_from(node) != Some(&interfaces);
         if self.state.active_incarnation(node) == Some(incarnation) && has_changed {
-            let before = self.state.link_states();
+            let (before, links) = (self.state.link_states(), self.state.awaited_links());
             self.change_node(node, |runtime| runtime.unreachable_interfaces = interfaces);
             self.report_link_changes(&before);
             self.move_cut_off_addresses();
+            self.fail_back_to_reconnected(links);
         }
         Ok(Reply::Done)
     }

@@ -26,7 +26,7 @@ impl Apply<'_> {
         if !self.state.is_active(node, report.incarnation) {
             return Ok(Reply::Done);
         }
-        let mut recovered: Vec<GroupId> = Vec::new();
+        let (mut recovered, mut worsened): (Vec<GroupId>, Vec<GroupId>) = Default::default();
         for (name, failure) in &report.results {
             let was_failing = self.state.check_result(node, name).map(|result| result.failure.is_some());
             if was_failing == Some(failure.is_some()) || !self.state.has_node_check(name) {
@@ -42,12 +42,13 @@ impl Apply<'_> {
                 // A rolling restart may be waiting for this result.
                 let templates = self.state.config.required_templates(group);
                 self.dirty.extend(templates.into_iter().filter(|_| self.state.supports(Feature::RestartHealthGate)));
-                recovered.extend(affected.iter().filter(|_| failure.is_none()));
+                if failure.is_none() { &mut recovered } else { &mut worsened }.extend(affected);
             }
             let result = CheckResult { failure, since: self.state.wall };
             self.store_check_result(node, name, result);
         }
         self.fail_back_to_recovered(node, recovered);
+        self.fail_back_from_worsened(node, worsened);
         Ok(Reply::Done)
     }
 

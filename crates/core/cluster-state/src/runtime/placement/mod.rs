@@ -148,6 +148,14 @@ impl State {
         Placement { node: chosen, refused: rejected.into_iter().map(describe).collect() }
     }
 
+    /// Returns whether a request that names no node starts the group on the best one (policies 9.53).
+    pub(super) fn starts_on_best_node(&self, group: GroupId) -> bool {
+        self.config.group(group).takes_best_owner
+            && self.config.is_ordinary(group)
+            && !self.group_may_be_running(group)
+            && self.check_may_be_moved(group).is_ok()
+    }
+
     /// Returns all nodes except the owner, in placement order.
     pub(super) fn candidates_for(&self, group: GroupId, trigger: PlacementTrigger) -> Vec<NodeId> {
         Candidates::new(self, group, trigger).into_iter().flatten().map(|entry| entry.node).collect()
@@ -182,6 +190,7 @@ impl State {
             |entry| Preference::new(self, group, PlacementTrigger::Request).has_only_site_penalty(entry);
         self.obstacle(group, node, false).is_none()
             && self.is_as_healthy_as_owner(group, node)
+            && !self.lacks_link(group, node)
             && self.roster_entry(node).is_some_and(is_unpenalized)
     }
 

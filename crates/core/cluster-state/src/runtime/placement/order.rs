@@ -36,8 +36,8 @@ impl<'a> Candidates<'a> {
         }
         let owner = runtime.owner;
         let preferred = match trigger {
-            PlacementTrigger::Request => config.preferred_owners.clone(),
-            PlacementTrigger::Failure => rotate_after(owner, &config.preferred_owners),
+            PlacementTrigger::Failure if !config.takes_best_owner => rotate_after(owner, &config.preferred_owners),
+            _ => config.preferred_owners.clone(),
         };
         let cluster = &state.config.cluster;
         let shuffle = (!cluster.disable_preferred_owner_randomization)

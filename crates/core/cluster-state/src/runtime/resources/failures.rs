@@ -25,6 +25,15 @@ pub(crate) struct ObservedFailure {
     pub message: Message,
 }
 
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub(crate) enum RecoveryMode {
+    Usual,
+    /// Recovery waits for the end of maintenance mode (policies 4.13).
+    Deferred,
+    /// A start has failed, and StartFailureIsFatal is set (policies 5.20).
+    WithoutRestart,
+}
+
 /// Whether a group may fail over now: the chosen node, or the obstacle as the end of a sentence.
 struct FailoverCheck {
     choice: Placement,
@@ -54,13 +63,19 @@ impl Apply<'_> {
     /// Handles the failure of an online or pending resource. Its leftovers are terminated, reconciliation stops the
     /// dependents that need it, and recovery runs if it should be online (policies 5).
     pub(crate) fn resource_failed(&mut self, id: ResourceId, failure: ObservedFailure) {
+        let is_fatal = self.state.resource(id).state == ResourceState::OnlinePending
+            && self.state.config.resource(id).start_failure_is_fatal;
         self.mark_failed(id, &failure);
-        self.recover(id, &failure, self.state.ignores_failures(id));
+        let mode = match is_fatal {
+            _ if self.state.ignores_failures(id) => RecoveryMode::Deferred,
+            true => RecoveryMode::WithoutRestart,
+            false => RecoveryMode::Usual,
+        };
+        self.recover(id, &failure, mode);
     }
 
-    /// Runs recovery for a Failed resource. With `defer`, recovery waits for the end of maintenance mode (policies
-    /// 4.13).
-    pub(crate) fn recover(&mut self, id: ResourceId, failure: &ObservedFailure, defer: bool) {
+    /// Runs recovery for a Failed resource.
+    pub(crate) fn recover(&mut self, id: ResourceId, failure: &ObservedFailure, mode: RecoveryMode) {
         let config = self.state.config.resource(id).clone();
         let group = self.state.group(config.group).clone();
         let what = failure.describe(&config.name, &name_of_node(self.state, group.owner));
@@ -74,14 +89,14 @@ impl Apply<'_> {
         if self.move_failed(id, &what) {
             return;
         }
-        if defer {
+        if mode == RecoveryMode::Deferred {
             return self.defer_recovery(&config, &what);
         }
         if self.recover_without_precondition(&config, &what) {
             return;
         }
         let is_retry = self.state.resource(id).retry_count() > 0 && self.state.uses_backoff(&config);
-        let skips_restarts = is_retry && !self.state.has_restart_limit(id);
+        let skips_restarts = mode == RecoveryMode::WithoutRestart || is_retry && !self.state.has_restart_limit(id);
         if !is_retry {
             self.forget_earlier_incident(&config);
         }
@@ -135,7 +150,12 @@ impl Apply<'_> {
             delay_ms => message!(InTime { time: duration(u64::from(delay_ms)) }),
         };
         let period = duration(u64::from(config.restart_period_ms));
-        let text = message!(ResourceIsRestarted { what, when, number, threshold: config.restart_threshold, period });
+        let text = match config.restart_threshold {
+            u32::MAX if self.state.supports(Feature::RetryBackoff) => {
+                message!(ResourceIsRestarted { what, when, number, threshold: message!(AnyNumber), period })
+            }
+            threshold => message!(ResourceIsRestarted { what, when, number, threshold, period }),
+        };
         self.record_resource(Level::Warning, config.id, "policies 5.2", text, Vec::new());
     }
 
@@ -152,7 +172,7 @@ impl Apply<'_> {
             }
         });
         let (group, target) = (name_of_group(self.state, config.group), name_of_node(self.state, to));
-        let why = if paused { message!(NothingStartsOnPausedNode) } else { restarts_exhausted(config) };
+        let why = if paused { message!(NothingStartsOnPausedNode) } else { self.state.restarts_exhausted(config) };
         let text = message!(ResourceFailsOver { what, why, group, target });
         self.record_resource(Level::Warning, config.id, "policies 5.3", text, choice.refused);
         self.leave_after_failure(config, to);
@@ -162,12 +182,14 @@ impl Apply<'_> {
     fn stay_failed(&mut self, config: &ResourceConfig, failover: FailoverCheck, what: &Message) {
         let (rule, why, refused) = match (config.restart_action, failover.obstacle) {
             (recovery::DONT_RESTART, _) => ("policies 5.1", message!(ItsRestartActionIsZero), Vec::new()),
-            (recovery::RESTART_NO_NOTIFY, _) | (_, None) => {
-                ("policies 5.3", message!(AndRestartActionIsOne { why: restarts_exhausted(config) }), Vec::new())
-            }
+            (recovery::RESTART_NO_NOTIFY, _) | (_, None) => (
+                "policies 5.3",
+                message!(AndRestartActionIsOne { why: self.state.restarts_exhausted(config) }),
+                Vec::new(),
+            ),
             (_, Some(obstacle)) => (
                 "policies 5.4",
-                message!(AndObstacle { why: restarts_exhausted(config), obstacle }),
+                message!(AndObstacle { why: self.state.restarts_exhausted(config), obstacle }),
                 failover.choice.refused,
             ),
         };
@@ -260,15 +282,18 @@ impl State {
         let obstacle = choice.node.is_none().then(|| message!(NoOtherNodeForGroup { group: name }));
         FailoverCheck { choice, obstacle }
     }
-}
 
-/// Returns a clause that says why the resource is not restarted in place.
-fn restarts_exhausted(config: &ResourceConfig) -> Message {
-    match config.restart_threshold {
-        0 => message!(ItsRestartThresholdIsZero),
-        threshold => {
-            let period = duration(u64::from(config.restart_period_ms));
-            message!(RestartsUsedUp { restarts: counted(threshold as usize, CountUnit::Restart), period })
+    /// Returns a clause that says why the resource is not restarted in place.
+    fn restarts_exhausted(&self, config: &ResourceConfig) -> Message {
+        let used =
+            recovery::count_recent(&self.resource(config.id).restarts, config.restart_period_ms.into(), self.time);
+        match config.restart_threshold {
+            threshold if config.start_failure_is_fatal && used < threshold as usize => message!(ItsStartFailureIsFatal),
+            0 => message!(ItsRestartThresholdIsZero),
+            threshold => {
+                let period = duration(u64::from(config.restart_period_ms));
+                message!(RestartsUsedUp { restarts: counted(threshold as usize, CountUnit::Restart), period })
+            }
         }
     }
 }

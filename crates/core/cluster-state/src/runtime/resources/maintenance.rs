@@ -5,7 +5,7 @@
 //! still becomes Failed, but is not recovered until the mode is cleared.
 
 use super::super::Recovery;
-use super::failures::ObservedFailure;
+use super::failures::{ObservedFailure, RecoveryMode};
 use crate::apply::Apply;
 use crate::command::ResourceReport;
 use crate::config::ResourceConfig;
@@ -76,7 +76,7 @@ impl Apply<'_> {
         let failed = resource.state == ResourceState::Failed;
         self.change_resource(id, |resource| resource.recovery = Recovery::Free);
         if failed {
-            self.recover(id, &failure, false);
+            self.recover(id, &failure, RecoveryMode::Usual);
             self.hasten_retry(id);
         }
     }

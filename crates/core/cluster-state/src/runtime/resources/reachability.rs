@@ -21,6 +21,13 @@ impl State {
         (!has_carrier).then(|| name.to_owned())
     }
 
+    /// Returns whether an address of the group lacks its link on the node.
+    pub(crate) fn lacks_link(&self, group: GroupId, node: NodeId) -> bool {
+        let lacks =
+            |id: &ResourceId| self.missing_link(self.config.resource(*id), node).is_some() && self.desired_online(*id);
+        self.supports(Feature::LinkFailback) && self.resources_of(group).iter().any(lacks)
+    }
+
     /// Returns the network of the resource's address, if the node has reported its adapters and none of them works in
     /// that network.
     pub(crate) fn missing_network(&self, resource: &ResourceConfig, node: NodeId) -> Option<NetworkId> {

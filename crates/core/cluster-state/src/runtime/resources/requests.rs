@@ -2,7 +2,7 @@
 
 use super::super::{Hold, Recovery};
 use super::dependency_order::is_active;
-use super::failures::ObservedFailure;
+use super::failures::{ObservedFailure, RecoveryMode};
 use crate::apply::Apply;
 use crate::injected_faults::injected;
 use crate::next_command::{group_command, node_command, resource_command};
@@ -170,7 +170,7 @@ impl Apply<'_> {
         } else {
             // The failure was requested, so recover immediately even in maintenance mode.
             self.mark_failed(resource, &failure);
-            self.recover(resource, &failure, false);
+            self.recover(resource, &failure, RecoveryMode::Usual);
         }
         Ok(Reply::Done)
     }

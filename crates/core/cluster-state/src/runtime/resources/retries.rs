@@ -204,7 +204,8 @@ impl State {
     }
 
     pub(super) fn has_restart_limit(&self, id: ResourceId) -> bool {
-        self.is_any_set(&Object::Resource(id), &RESTART_LIMITS)
+        self.config.resource(id).restart_threshold != u32::MAX
+            && self.is_any_set(&Object::Resource(id), &RESTART_LIMITS)
     }
 
     fn has_failover_limit(&self, group: GroupId) -> bool {
@@ -226,8 +227,11 @@ impl State {
 
     /// Returns the properties that the user has set, and that restrict the resource's retries.
     pub(crate) fn retry_limits(&self, config: &ResourceConfig) -> Vec<&'static str> {
-        let of_resource =
-            RESTART_LIMITS.into_iter().chain([RETRY_PERIOD]).map(|name| (Object::Resource(config.id), name));
+        let of_resource = RESTART_LIMITS
+            .into_iter()
+            .filter(|_| self.has_restart_limit(config.id))
+            .chain([RETRY_PERIOD])
+            .map(|name| (Object::Resource(config.id), name));
         let of_group = FAILOVER_LIMITS.map(|name| (Object::Group(config.group), name));
         of_resource
             .chain(of_group)
