@@ -31,6 +31,7 @@ impl GroupRuntime {
             phase_times: Vec::new(),
             failovers: Vector::new(),
             failed_on: Vec::new(),
+            left_after_fault: Vec::new(),
             frozen_on: None,
             leave_at: None,
             shutting_down: false,

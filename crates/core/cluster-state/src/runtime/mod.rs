@@ -263,6 +263,8 @@ pub struct GroupRuntime {
     pub failovers: Vector<ClusterTime>,
     /// The nodes that the group has left after a failure, in this incident or round, oldest first (policies 6.16).
     pub failed_on: Vec<NodeId>,
+    /// The nodes from which a fault drove the group when it last left them. Only hooks read it.
+    pub left_after_fault: Vec<NodeId>,
     /// The lost node on which the group may be frozen, and until when (policies 36.5).
     pub frozen_on: Option<(NodeId, ClusterTime)>,
     /// When the group leaves an owner that has no carrier or is stopping, unless the other nodes turn out to be no better

@@ -3,7 +3,7 @@
 use super::message::Message;
 use crate::api_handle::ClientApi;
 use crate::system::http_post::{PostError, post};
-use crate::system::subprocess::{niced, shell_args};
+use crate::system::subprocess::{niced, niced_shell};
 use api::alert::Way;
 use cluster_state::State;
 use model::Refusal;
@@ -43,7 +43,7 @@ pub async fn deliver(api: &ClientApi, state: &State, way: &Way, message: &Messag
             let mut env = message.env_vars();
             // Lets the command's own calls of `quorate` reach this cluster.
             env.push(("QUORATE_CLUSTER", api.settings.socket.display().to_string()));
-            let program = niced(&shell_args(line, user)).envs(env).input(message.to_json());
+            let program = niced_shell(line, user).envs(env).input(message.to_json());
             // Name the node: the program may be missing only here.
             program
                 .timeout(PROGRAM_TIMEOUT)
@@ -143,11 +143,5 @@ mod tests {
     fn signature_is_standard_hmac_sha256() {
         let signature = "5bdcc146bf60754e6a042426089575c75a003f089d2739839dec58b964ec3843";
         assert_eq!(sign("Jefe", b"what do ya want for nothing?"), signature);
-    }
-
-    #[test]
-    fn command_switches_user_only_if_one_is_set() {
-        assert_eq!(shell_args("true", ""), ["/bin/sh", "-c", "true"]);
-        assert_eq!(shell_args("true", "nobody"), ["runuser", "-u", "nobody", "--", "/bin/sh", "-c", "true"]);
     }
 }

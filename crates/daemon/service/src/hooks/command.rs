@@ -1,11 +1,11 @@
 //! Reads the hooks of a group from its properties, and runs one.
 
-use super::role::Role;
-use crate::system::subprocess::{program, shell_args};
+use super::role::{Role, Style};
+use crate::system::subprocess::shell;
 use api::stored::{number, text};
 use api::{hooks, keys};
 use model::hive::Key;
-use model::{ObjectKind, Value, property};
+use model::{ObjectKind, Value, Version, property};
 use os::ProgramError;
 use serde::{Deserialize, Serialize};
 use std::time::Duration;
@@ -17,11 +17,13 @@ pub(super) struct GroupHooks {
     on_standby: String,
     user: String,
     timeout_ms: u32,
+    #[serde(default)]
+    pub style: Style,
 }
 
 impl GroupHooks {
     /// Returns `None` for a group without hooks.
-    pub fn read(group: &Key) -> Option<GroupHooks> {
+    pub fn read(group: &Key, version: Version) -> Option<GroupHooks> {
         let [on_active, on_standby] =
             [hooks::ON_ACTIVE, hooks::ON_STANDBY].map(|name| text(group, name).trim().to_owned());
         if on_active.is_empty() && on_standby.is_empty() {
@@ -35,6 +37,10 @@ impl GroupHooks {
             on_standby,
             user: text(group, hooks::USER).trim().into(),
             timeout_ms: number(group, hooks::TIMEOUT).unwrap_or(default_ms),
+            style: match number(group, hooks::STYLE) {
+                Some(1) if version >= Version::FOURTH => Style::Keepalived,
+                _ => Style::Owner,
+            },
         })
     }
 
@@ -46,7 +52,10 @@ impl GroupHooks {
         let (role, cause) = role.names();
         let env =
             [("QUORATE_NODE", node), ("QUORATE_GROUP", &self.group), ("QUORATE_ROLE", role), ("QUORATE_CAUSE", cause)];
-        let limit = Duration::from_millis(self.timeout_ms.into());
-        program(&shell_args(line, &self.user)).envs(env).timeout(limit).run().await
+        let hook = shell(line, &self.user).envs(env);
+        match self.style {
+            Style::Owner => hook.timeout(Duration::from_millis(self.timeout_ms.into())).run().await,
+            Style::Keepalived => hook.run_detached().await,
+        }
     }
 }

@@ -1,6 +1,6 @@
 //! Runs OnActiveCommand when this node gets a group, and OnStandbyCommand when it loses it.
 //!
-//! Hooks are notifications: no move waits for them. Those of one group run one at a time. A file records the roles, so
+//! Hooks are notifications: no move waits for them. Those of one group start in order. A file records the roles, so
 //! that a service which was killed runs the standby hooks at its next start, even without quorum.
 
 mod command;
@@ -18,7 +18,7 @@ use command::GroupHooks;
 use model::hive::{Key, diff_subkeys};
 use model::{GroupId, Version};
 use os::Durability::Durable;
-use role::{Membership, Role, next_role};
+use role::{Membership, Role, Style, next_role};
 use serde::{Deserialize, Serialize};
 use std::collections::{BTreeMap, BTreeSet};
 use std::io;
@@ -28,13 +28,16 @@ use std::time::Duration;
 use tokio::runtime::Runtime;
 use tokio::sync::oneshot;
 use tokio::task::{JoinHandle, JoinSet, spawn_blocking};
-use tokio::time::sleep;
+use tokio::time::{sleep, timeout};
 
 pub const FILE_NAME: &str = "hook-roles.json";
 /// A lease expires without a change of the state, so it is polled.
 const LEASE_POLL_INTERVAL: Duration = Duration::from_millis(100);
 /// Minimum time between two looks at a changing state.
 const STATE_POLL_INTERVAL: Duration = Duration::from_millis(10);
+/// How long the next hook waits for one that has no time limit. keepalived leaves at least three advertisements between
+/// `notify_backup` and `notify_master`, and scripts rely on that.
+const UNLIMITED_HOOK_WAIT: Duration = Duration::from_secs(4);
 /// Limits the processes that the failover of many groups starts at once.
 const RUNNING_MAX: usize = 64;
 
@@ -138,15 +141,10 @@ impl Runner {
         let due = groups.difference(&self.busy).filter_map(|group| {
             let last = self.notified.get(group);
             let has_crashed = last.is_some_and(|last| last.incarnation != incarnation.0);
-            let role = next_role(
-                state,
-                me,
-                if has_crashed { Membership::NoLease } else { membership },
-                *group,
-                last.map(|it| it.role),
-            )?;
-            let hooks = self.configured.get(group).or(last.map(|last| &last.hooks))?.clone();
-            Some((*group, Notified { role, incarnation: incarnation.0, hooks }))
+            let membership = if has_crashed { Membership::Restarted } else { membership };
+            let hooks = self.configured.get(group).or(last.map(|last| &last.hooks))?;
+            let role = next_role(state, me, membership, *group, (hooks.style, last.map(|it| it.role)))?;
+            Some((*group, Notified { role, incarnation: incarnation.0, hooks: hooks.clone() }))
         });
         due.take(RUNNING_MAX - self.busy.len()).collect()
     }
@@ -160,7 +158,7 @@ impl Runner {
                 GroupKind::Template { .. } => false,
                 GroupKind::Copy { node, .. } => node == self.api.me(),
             };
-            match new.filter(|_| may_run_here).and_then(GroupHooks::read) {
+            match new.filter(|_| may_run_here).and_then(|key| GroupHooks::read(key, state.version())) {
                 Some(hooks) => self.configured.insert(id, hooks),
                 None => self.configured.remove(&id),
             };
@@ -181,16 +179,11 @@ impl Runner {
             self.notified.insert(group, next.clone());
         }
         self.busy.insert(group);
-        let api = self.api.clone();
+        let hook = tokio::spawn(run_hook(self.api.clone(), group, next.clone()));
         self.running.spawn(async move {
-            if let Err(error) = next.hooks.run(next.role, &api.settings.node_name).await {
-                let (role, _) = next.role.names();
-                tracing::warn!(group = next.hooks.group, "the {role} hook failed: {error}");
-                let failure = HookFailure { node: api.me(), group, role: role.into(), reason: error.to_string() };
-                // Without quorum, only the log above has the failure.
-                tokio::spawn(async move {
-                    api.router.execute(new_request_id().into(), MemberCommand::HookFailed(failure).into()).await
-                });
+            match next.hooks.style {
+                Style::Owner => drop(hook.await),
+                Style::Keepalived => drop(timeout(UNLIMITED_HOOK_WAIT, hook).await),
             }
             (group, next)
         });
@@ -210,4 +203,15 @@ impl Runner {
             );
         }
     }
+}
+
+async fn run_hook(api: ClientApi, group: GroupId, Notified { role, hooks, .. }: Notified) {
+    let Err(error) = hooks.run(role, &api.settings.node_name).await else { return };
+    let (role, _) = role.names();
+    tracing::warn!(group = hooks.group, "the {role} hook failed: {error}");
+    let failure = HookFailure { node: api.me(), group, role: role.into(), reason: error.to_string() };
+    // Without quorum, only the log above has the failure.
+    tokio::spawn(async move {
+        api.router.execute(new_request_id().into(), MemberCommand::HookFailed(failure).into()).await
+    });
 }

@@ -1,6 +1,6 @@
 //! Executes one probe of a node check.
 
-use crate::system::subprocess::{program, shell_args};
+use crate::system::subprocess::{program, shell};
 use api::node_check::{NodeCheck, Probe};
 use ip_address::Interfaces;
 use os::ProgramError;
@@ -61,7 +61,7 @@ pub(super) async fn run(check: &NodeCheck, node: &str) -> Result<(), CheckFailur
 async fn run_probe(probe: &Probe, limit: Duration, node: &str) -> Result<(), CheckFailure> {
     match probe.clone() {
         Probe::Command { line, user } => {
-            Ok(program(&shell_args(&line, &user)).envs([("QUORATE_NODE", node)]).timeout(limit).run().await?)
+            Ok(shell(&line, &user).envs([("QUORATE_NODE", node)]).timeout(limit).run().await?)
         }
         Probe::Connect { host, port, path } => {
             let target = ProbeTarget { host, port, path };

@@ -4,6 +4,10 @@ use super::open_files_limit::restore_for_child;
 use os::Program;
 use std::process::Command;
 
+/// The shell gets its command from the environment. In its arguments, `pgrep -f` and `ps` would find what they look for.
+const SHELL: [&str; 3] = ["/bin/sh", "-c", r#"eval "unset _L; $_L""#];
+const LINE_VARIABLE: &str = "_L";
+
 /// Returns a program with the service's environment, but with the original limit on open files.
 pub fn program(args: &[&str]) -> Program {
     let mut command = Command::new(args.first().copied().unwrap_or_default());
@@ -16,12 +20,20 @@ pub fn niced(args: &[&str]) -> Program {
     program(&[&["nice", "-n", "10"], args].concat())
 }
 
-/// Returns the arguments that run a shell command, as `user` unless that is empty.
-pub fn shell_args<'a>(line: &'a str, user: &'a str) -> Vec<&'a str> {
-    let shell = ["/bin/sh", "-c", line];
+/// Returns a shell command that runs as `user`, unless that is empty.
+pub fn shell(line: &str, user: &str) -> Program {
+    program(&shell_args(user)).envs([(LINE_VARIABLE, line)])
+}
+
+/// Like [`shell`], at low priority.
+pub fn niced_shell(line: &str, user: &str) -> Program {
+    niced(&shell_args(user)).envs([(LINE_VARIABLE, line)])
+}
+
+fn shell_args(user: &str) -> Vec<&str> {
     match user {
-        "" => shell.to_vec(),
-        user => [&["runuser", "-u", user, "--"][..], &shell].concat(),
+        "" => SHELL.to_vec(),
+        user => [&["runuser", "-u", user, "--"][..], &SHELL].concat(),
     }
 }
 
@@ -30,8 +42,19 @@ mod tests {
     use super::*;
 
     #[tokio::test]
+    async fn command_is_not_in_the_arguments_of_its_shell() {
+        shell("! grep -q shop.jar /proc/$$/cmdline && ! env | grep -q shop.jar", "").run().await.unwrap();
+    }
+
+    #[test]
+    fn command_switches_user_only_if_one_is_set() {
+        assert_eq!(shell_args("")[0], "/bin/sh");
+        assert_eq!(shell_args("nobody")[..5], ["runuser", "-u", "nobody", "--", "/bin/sh"]);
+    }
+
+    #[tokio::test]
     async fn program_receives_environment_and_input() {
         let line = r#"test "$TEXT" = "it's Größe" && test "$(cat)" = input && test "$(nice)" -ge 10"#;
-        niced(&shell_args(line, "")).envs([("TEXT", "it's Größe")]).input("input").run().await.unwrap();
+        niced_shell(line, "").envs([("TEXT", "it's Größe")]).input("input").run().await.unwrap();
     }
 }

@@ -2,11 +2,12 @@
 
 use super::capture::{Buffer, Capture};
 use super::{Output, Program, ProgramError};
+use rustix::event::{PollFd, PollFlags, Timespec, poll};
 use rustix::process::{Pid, Signal, kill_process_group};
 use std::io;
 use std::process::{ExitStatus, Stdio};
 use tokio::io::{AsyncRead, AsyncReadExt, AsyncWriteExt};
-use tokio::process::{Child, Command};
+use tokio::process::{Child, ChildStderr, Command};
 
 const CHUNK_BYTES: usize = 16 << 10;
 
@@ -33,6 +34,16 @@ impl Program {
     pub async fn run(mut self) -> Result<(), ProgramError> {
         self.command.stdout(Stdio::null());
         self.output().await.map(drop)
+    }
+
+    /// Runs the program without output and without a time limit. It outlives the future, and this process.
+    pub async fn run_detached(mut self) -> Result<(), ProgramError> {
+        let name = self.name();
+        let io_error = |error| ProgramError::from_io(&name, error);
+        self.command.stdout(Stdio::null()).stderr(Stdio::null());
+        let mut child = Command::from(self.command).process_group(0).spawn().map_err(io_error)?;
+        child.id().into_iter().for_each(self.on_spawn);
+        Capture::new(0).exited(child.wait().await.map_err(io_error)?).map(drop)
     }
 }
 
@@ -63,8 +74,24 @@ async fn communicate(child: &mut Child, input: &[u8], capture: &mut Capture) -> 
         Err(error) = read_to_end(stderr.as_mut(), &mut capture.stderr) => return Err(error),
     };
     stdout.map(|pipe| capture.stdout.read_available(pipe)).transpose()?;
-    stderr.map(|pipe| capture.stderr.read_available(pipe)).transpose()?;
+    if let Some(pipe) = stderr {
+        capture.stderr.read_available(&pipe)?;
+        // The program has done its work, whatever becomes of those that it has started.
+        drop(discard_later_output(pipe));
+    }
     Ok(status)
+}
+
+/// Keeps SIGPIPE from killing what the program has left in the background. That may outlive this process, so another one
+/// has to read the pipe.
+fn discard_later_output(pipe: ChildStderr) -> io::Result<()> {
+    let mut polled = [PollFd::new(&pipe, PollFlags::IN)];
+    poll(&mut polled, Some(&Timespec::default()))?;
+    if !polled[0].revents().contains(PollFlags::HUP) {
+        let input: Stdio = pipe.try_into()?;
+        Command::new("cat").stdin(input).stdout(Stdio::null()).stderr(Stdio::null()).process_group(0).spawn()?;
+    }
+    Ok(())
 }
 
 async fn read_to_end(pipe: Option<impl AsyncRead + Unpin>, buffer: &mut Buffer) -> io::Result<()> {

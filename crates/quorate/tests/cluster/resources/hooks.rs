@@ -45,3 +45,50 @@ fn hook_that_hangs_is_reported_and_delays_nothing() {
     sh.eventually("quorate events --for Web | grep 'The active hook of group \"Web\" failed on n1'");
     assert_eq!(sh.json("quorate group show Web")["state"], "Online");
 }
+
+#[test]
+fn cause_tells_a_drain_from_a_failure() {
+    let dir = tempfile::tempdir().unwrap();
+    let services = bootstrap(dir.path(), 3);
+    let sh = Shell(&services);
+    sh.ok(r#"app Proxy 'exec sleep 1000'; quorate group set Proxy Copies=all; quorate group online Proxy
+        app Web 'exec sleep 1000'; quorate group depend Web --add Proxy; quorate resource set Web RestartThreshold=0
+        hook="echo \$QUORATE_ROLE:\$QUORATE_CAUSE >$PWD/hook-\$QUORATE_NODE"
+        quorate group set Web OnActiveCommand="$hook" OnStandbyCommand="$hook"
+        quorate group online Web --node n1"#);
+    sh.eventually("grep active hook-n1");
+    sh.ok("quorate node drain n1 --to n2");
+    sh.eventually("grep standby:moved hook-n1 && grep active hook-n2");
+    sh.ok("quorate resource fail Web");
+    sh.eventually("grep standby:fault hook-n2");
+}
+
+#[test]
+fn standby_is_notified_in_the_style_of_keepalived() {
+    let dir = tempfile::tempdir().unwrap();
+    let mut services = bootstrap(dir.path(), 3);
+    let sh = Shell(&services);
+    sh.ok(r#"app Web 'exec sleep 1000'
+        quorate node-check create well --command "test ! -e $PWD/sick-\$QUORATE_NODE" --interval 100ms --probe-timeout 30s
+        hook="sleep 0.2; printf \$QUORATE_CAUSE/ >>$PWD/hooks-\$QUORATE_NODE"
+        quorate group set Web OnStandbyCommand="$hook" HookStyle=keepalived HookTimeout=10ms NodeChecks=well
+        quorate group online Web"#);
+    sh.eventually("grep -x start/ hooks-n2 && touch sick-n2");
+    sh.eventually("grep -x start/fault/ hooks-n2 && rm sick-n2");
+    sh.eventually("grep -x start/fault/recovered/ hooks-n2");
+    services.node(2).stop();
+    Shell(&services).eventually("grep -x start/fault/recovered/stop/ hooks-n2");
+}
+
+#[test]
+fn background_program_of_a_hook_can_write_after_a_hand_over() {
+    let dir = tempfile::tempdir().unwrap();
+    let services = bootstrap(dir.path(), 1);
+    let sh = Shell(&services);
+    sh.ok(r#"app Web 'exec sleep 1000'; mkfifo go
+        quorate group set Web OnActiveCommand="cd $PWD; (timeout 60 cat go >&2 && touch survived) & exit 1"
+        quorate group online Web"#);
+    sh.eventually("quorate events --for Web | grep 'The active hook'");
+    sh.ok("quorate node hand-over; echo warning >go");
+    sh.eventually("test -e survived");
+}

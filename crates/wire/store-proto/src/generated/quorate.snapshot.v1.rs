@@ -334,6 +334,8 @@ pub struct Group {
     pub leave_at_ms: ::core::option::Option<u64>,
     #[prost(bool, tag = "1024")]
     pub shutting_down: bool,
+    #[prost(uint32, repeated, tag = "1025")]
+    pub left_after_fault: ::prost::alloc::vec::Vec<u32>,
 }
 /// Leftovers that may still run on a node that the group has left.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, ::prost::Message)]

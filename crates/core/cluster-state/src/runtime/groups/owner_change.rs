@@ -43,6 +43,7 @@ impl Apply<'_> {
         let moving = self.state.group(group).moving;
         let on_request = moving.is_some_and(|moving| moving.why.is_on_request() || moving.why.is_drain());
         let tolerated_weight = moving.map_or(0, |moving| self.state.weight_to_tolerate(group, to, moving.why));
+        let is_fault = moving.is_some_and(|moving| self.state.leaves_after_fault(group, moving.why));
         // The resources of a template only show the states of its copies.
         let resources = if self.state.config.is_template(group) { Vec::new() } else { resources };
         for id in resources {
@@ -63,6 +64,8 @@ impl Apply<'_> {
         }
         self.change_group(group, |group| {
             group.owner = to;
+            group.left_after_fault.retain(|node| *node != from);
+            group.left_after_fault.extend(is_fault.then_some(from));
             group.epoch = Epoch(group.epoch.0 + 1);
             group.moving = None;
             group.parked = parked;

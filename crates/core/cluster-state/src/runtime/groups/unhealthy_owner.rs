@@ -127,7 +127,7 @@ impl State {
     }
 
     /// Returns whether the group, or a copy that it depends on, is in maintenance mode (policies 32.9).
-    pub(crate) fn ignores_checks(&self, group: GroupId) -> bool {
+    pub fn ignores_checks(&self, group: GroupId) -> bool {
         let owner = self.group(group).owner;
         let copies = self.config.required_templates(group).into_iter().filter_map(|id| self.config.copy_on(id, owner));
         let mut resources = copies.chain([group]).flat_map(|group| self.resources_of(group));
