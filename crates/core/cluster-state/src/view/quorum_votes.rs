@@ -5,6 +5,9 @@ use crate::config::topology::Outermost;
 use crate::state::State;
 use model::{FaultDomainId, NodeId, Version, VoterId};
 
+/// The leader asks often, so it does not count thousands of groups.
+const COUNTED_GROUPS_MAX: usize = 64;
+
 /// A node with the attributes that determine whether it gets a vote.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub struct Elector {
@@ -13,6 +16,8 @@ pub struct Elector {
     pub may_vote: bool,
     /// The node's service is active and not about to stop.
     pub is_active: bool,
+    /// The groups that the node is to run, up to [`COUNTED_GROUPS_MAX`]; 0 unless exactly two nodes are up.
+    pub groups: usize,
     /// The node's site or outermost fault domain, and its innermost fault domain.
     pub fault_domains: (Outermost, Option<FaultDomainId>),
 }
@@ -33,12 +38,21 @@ pub struct Electorate {
 }
 
 impl State {
+    fn count_served_groups(&self, node: NodeId) -> usize {
+        let served = self.runtime.owned.get(&node).into_iter().flatten().filter(|id| {
+            self.runtime.groups[*id].started && self.config.is_ordinary(**id) && !self.config.group(**id).core
+        });
+        served.take(COUNTED_GROUPS_MAX).count()
+    }
+
     pub fn electorate(&self) -> Electorate {
         let assigns_votes = self.version() >= Version::SECOND;
+        let is_pair = self.staying_nodes().count() == 2;
         let nodes = self.config.nodes.values().map(|node| Elector {
             voter: VoterId { node: node.id, storage: node.storage },
             may_vote: !assigns_votes || node.may_vote,
             is_active: self.active_incarnation(node.id).is_some() && !self.is_about_to_stop(node.id),
+            groups: if is_pair { self.count_served_groups(node.id) } else { 0 },
             fault_domains: (self.config.outermost_of_node(node.id), node.fault_domain),
         });
         let witness = self.config.cluster.witness.map(|witness| witness.place);

@@ -30,7 +30,11 @@ pub(crate) async fn run(session: &Session<'_>, command: Arguments) -> Result<Out
         Arguments::Add { name, address, code, storage, no_storage, settings, state_dir, socket } => {
             let new = NodeSpec { name, address: node_add::parse_address(&address)?, storage };
             match (code, settings) {
-                (Some(code), _) => node_add::add_over_network(session, new, &code, !no_storage).await,
+                (Some(code), _) => {
+                    let outcome = node_add::add_over_network(session, new, &code, !no_storage).await?;
+                    super::quorum::advise_pair(session).await;
+                    Ok(outcome)
+                }
                 (None, Some(file)) => {
                     node_add::add_with_settings_file(session, new, NodePaths { file, state_dir, socket }).await
                 }

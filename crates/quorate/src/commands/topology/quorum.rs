@@ -116,3 +116,20 @@ pub(crate) fn force(output: &Output, others_are_off: bool, settings: &Path) -> R
     output.print_result(&view, |_| view.message.clone());
     Ok(())
 }
+
+/// Tells the administrator who has just made a pair without a witness what it survives.
+pub(super) async fn advise_pair(session: &Session<'_>) {
+    const POLLS: u32 = 20;
+    for poll in 1..=POLLS {
+        let (Ok(cluster), Ok(nodes)) = (session.client.cluster().await, session.client.nodes().await) else { return };
+        let votes = QuorumView::new(&cluster, true, &nodes);
+        if nodes.len() != 2 || votes.witness.is_some() {
+            return;
+        }
+        // The second vote is given a moment after that of the new node.
+        if let Some(advice) = votes.pair_advice().filter(|_| votes.second_vote.is_some() || poll == POLLS) {
+            return session.output.note(&advice);
+        }
+        tokio::time::sleep(std::time::Duration::from_millis(50)).await;
+    }
+}

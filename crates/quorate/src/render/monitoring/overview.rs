@@ -15,7 +15,8 @@ use std::collections::BTreeMap;
 const LINES_MAX: usize = 16;
 
 pub(crate) fn overview_page(page: &Page, view: &OverviewView) -> String {
-    let mut text = format!("{}\n\n", quorum_sentence(view));
+    let advice = view.votes.pair_advice().map_or(String::new(), |advice| format!("{advice}\n"));
+    let mut text = format!("{}\n{advice}\n", quorum_sentence(view));
     let columns = [Column::name("NODE"), Column::fixed("STATE"), Column::fixed("GROUPS")];
     // In a large cluster, nodes that are Up are only counted.
     let (shown, omitted): (Vec<_>, Vec<_>) =

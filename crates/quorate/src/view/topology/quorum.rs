@@ -38,6 +38,24 @@ pub(crate) struct WitnessView {
 }
 
 impl QuorumView {
+    /// Says what the loss of each node does to a pair without a witness, and how to get a third vote.
+    pub(crate) fn pair_advice(&self) -> Option<String> {
+        let ([a, b], None) = (self.voters.as_slice(), &self.witness) else { return None };
+        let effect = match &self.second_vote {
+            _ if !self.quorum => {
+                "If the other machine is off, run `quorate quorum force --others-are-off` here".to_owned()
+            }
+            Some(holder) => {
+                let other = if holder == a { b } else { a };
+                format!("Without {other}, {holder} runs all groups. If {holder} is lost, all groups stop")
+            }
+            None => format!("If {a} or {b} is lost, all groups stop"),
+        };
+        Some(format!(
+            "{effect}.\nTo survive the loss of either, add a witness on any NFS or SMB share: quorate quorum set --file-share DIR"
+        ))
+    }
+
     pub(crate) fn new(cluster: &wire::ClusterView, quorum: bool, nodes: &[wire::NodeView]) -> QuorumView {
         let is_present = |node: &&&wire::NodeView| match quorum {
             true => matches!(node.state(), NodeState::Up | NodeState::Paused),

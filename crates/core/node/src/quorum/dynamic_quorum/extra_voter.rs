@@ -2,9 +2,10 @@
 //! second vote of one node while no witness responds.
 
 use super::VoterStep;
-use cluster_state::view::quorum_votes::Electorate;
+use cluster_state::view::quorum_votes::{Elector, Electorate};
 use consensus::io::{ExtraVote, IntroductionStatus, Role, Status, VoterChange};
 use model::VoterId;
+use std::cmp::Reverse;
 
 /// Returns the second vote and its holder, if there is one.
 pub(super) fn second_vote(status: &Status) -> Option<(VoterId, VoterId)> {
@@ -89,14 +90,15 @@ pub(super) fn plan(me: VoterId, nodes: &Electorate, status: &Status, leaving: Op
     }
 }
 
-/// Chooses the second vote. The holder keeps it while it is up and a voter; otherwise the leader gets it. The node with
-/// lower quorum priority comes last.
+/// Chooses the second vote. Of two nodes, the one with more groups gets it, so that the loss of an idle standby stops
+/// nothing. Otherwise the holder keeps it, or the leader gets it. The node with lower quorum priority comes last.
 fn second(me: VoterId, nodes: &Electorate, status: &Status, staying: &[VoterId]) -> Option<VoterId> {
-    let is_up = |voter: &VoterId| nodes.nodes.iter().any(|elector| elector.voter == *voter && elector.is_active);
     let holder = second_vote(status).map(|(_, of)| of);
-    let up = staying.iter().copied().filter(is_up);
-    let best = up
-        .min_by_key(|voter| (Some(voter.node) == nodes.lowest_priority, Some(*voter) != holder, *voter != me, *voter));
+    let up = nodes.nodes.iter().filter(|elector| elector.is_active && staying.contains(&elector.voter));
+    let rank = |&&Elector { voter, groups, .. }: &&Elector| {
+        (Some(voter.node) == nodes.lowest_priority, Reverse(groups), Some(voter) != holder, voter != me, voter)
+    };
+    let best = up.min_by_key(rank).map(|elector| elector.voter);
     best.filter(|_| nodes.is_dynamic).map(VoterId::second)
 }
 

@@ -18,6 +18,7 @@ fn electorate(all: u32, down: &[u32], witness: bool) -> Electorate {
         voter: voter(node),
         may_vote: true,
         is_active: !down.contains(&node),
+        groups: 0,
         fault_domains: (Outermost::Node(NodeId(node)), None),
     };
     let nodes = (1..=all).map(elector).collect();
@@ -112,6 +113,19 @@ fn two_nodes_use_a_second_vote() {
     assert_eq!(fixture.settle(&electorate(2, &[], false)), ["1 2", "1 2 +1"]);
     let weakest = Electorate { lowest_priority: Some(NodeId(1)), ..electorate(2, &[], false) };
     assert_eq!(fixture.settle(&weakest), ["1 2", "1 2 +2"]);
+}
+
+#[test]
+fn second_vote_follows_the_groups() {
+    let (mut fixture, mut pair) = (Fixture::new(1, &[1, 2]), electorate(2, &[], false));
+    assert_eq!(fixture.settle(&pair), ["1 2 +1"]);
+    pair.nodes[1].groups = 1;
+    assert_eq!(fixture.settle(&pair), ["1 2", "1 2 +2"]);
+    pair.nodes[0].groups = 1;
+    assert!(fixture.settle(&pair).is_empty(), "a tie moves nothing");
+    pair.nodes[0].groups = 2;
+    pair.lowest_priority = Some(NodeId(1));
+    assert!(fixture.settle(&pair).is_empty(), "the administrator's choice stands");
 }
 
 /// Nodes fail and return in every order. Whenever the leader has a majority, it has one after each of its changes.
