@@ -12,7 +12,7 @@ fuzz_target!(|data: &[u8]| {
     let start: &[u8] = b"<cib><nodes><node uname='a'/><node uname='b'/></nodes>";
     for content in [data.to_vec(), [start, data, b"</cib>".as_slice()].concat()] {
         let files = BTreeMap::from([(PathBuf::from("cib"), content)]);
-        let Ok(imported) = import(&files, Path::new("cib"), &|_| AgentStatus::Missing) else { continue };
+        let Ok(imported) = import(&files, Path::new("cib"), &|_| AgentStatus::Missing, &|_| None) else { continue };
         assert!(!imported.configuration.to_yaml().contains('\0'));
     }
 });

@@ -52,6 +52,20 @@ new_array() {
     moves old n2
 }
 
+imported() {
+    begin "a volume group is imported from Pacemaker"
+    volume_group from-pcs 8 from-pcs
+    pair() { echo "<nvpair name='$1' value='$2'/>"; }
+    agent() { echo "<primitive id='$1' class='ocf' type='$1'><instance_attributes>$2</instance_attributes></primitive>"; }
+    echo "<resources><group id='pcs'>$(agent LVM-activate "$(pair vgname from-pcs)")
+        $(agent Filesystem "$(pair device /dev/mapper/from--pcs-data)$(pair directory /srv/pcs)")</group></resources>" >/q/cib.xml
+    on 1 quorate import pacemaker /q/cib.xml >/q/pcs.yaml || fail "the import is refused"
+    must apply /q/pcs.yaml
+    must group online pcs --node n1
+    on 1 touch /srv/pcs/marker
+    moves pcs n2
+}
+
 nested() {
     begin "a disk is added around one that is mounted"
     format "$(device 2)"
@@ -117,7 +131,7 @@ mirror() {
     rejects "LVM RAID" disk add "$(id_of_lun 7)" --mount /srv/two
 }
 
-array 1 8
+array 1 9
 modprobe -a dm_mirror dm_thin_pool dm_raid raid1
 nodes
 mkdir -p /etc/lvm /run/lock/lvm
@@ -127,7 +141,7 @@ activation { udev_sync = 0 udev_rules = 0 monitoring = 0 }
 global { thin_check_executable = "" }
 END
 form 2000
-for lun in $(seq 7); do
+for lun in $(seq 8); do
     for number in 1 2 3; do attach $number "$(path_to 1 $number "$lun")"; done
 done
-run_steps new_array nested holders health mirror
+run_steps new_array imported nested holders health mirror

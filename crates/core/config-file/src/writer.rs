@@ -55,6 +55,10 @@ impl Entries {
         }
     }
 
+    pub fn get(&self, key: &str) -> Option<&Tree> {
+        self.entries.iter().find(|entry| entry.key == key).map(|entry| &entry.value)
+    }
+
     pub(crate) fn push_comment(&mut self, line: impl Into<String>) {
         self.comments.push(line.into());
     }

@@ -5,6 +5,7 @@ use model::fold::fold_text;
 use std::collections::{BTreeMap, BTreeSet};
 use std::ops::RangeInclusive;
 
+pub(crate) const WATCHDOG_TIMEOUT: &str = model::watchdog::TIMEOUT_PROPERTY;
 pub(crate) const CHECKS_MAX: usize = 64;
 pub(crate) const INTERVAL_MS: RangeInclusive<u64> = 100..=86_400_000;
 pub(crate) const TIMEOUT_MS: RangeInclusive<u64> = 10..=86_400_000;
@@ -32,7 +33,7 @@ pub(crate) struct NodeCheck {
     pub invert: bool,
 }
 
-#[derive(Default, Debug)]
+#[derive(Clone, Default, Debug)]
 pub(crate) struct Group {
     pub preferred_owners: Vec<String>,
     /// Applies to every resource; empty for all nodes.
@@ -42,7 +43,7 @@ pub(crate) struct Group {
     pub resources: Vec<Resource>,
 }
 
-#[derive(Debug)]
+#[derive(Clone, Debug)]
 pub(crate) struct Resource {
     pub name: String,
     pub type_name: String,
@@ -86,7 +87,8 @@ pub struct Configuration {
     pub(crate) mail_recipients: BTreeSet<String>,
     checks: Vec<NamedCheck>,
     check_names: Names,
-    groups: Entries,
+    pub(crate) cluster_properties: BTreeMap<&'static str, Tree>,
+    pub(crate) groups: Vec<(String, Group)>,
     group_names: Names,
     rules: Entries,
     rule_names: Names,
@@ -109,9 +111,13 @@ impl Configuration {
     }
 
     /// Adds a group, and returns its name.
-    pub(crate) fn add_group(&mut self, original_name: &str, group: Group) -> String {
+    pub(crate) fn add_group(&mut self, original_name: &str, mut group: Group) -> String {
+        if !group.is_template() {
+            // Neither keepalived nor Pacemaker waits for a node, or goes through them in turn.
+            group.properties.push("OwnerSelection", text("best"));
+        }
         let name = self.group_names.unique(original_name);
-        self.groups.push(&name, group.into_tree());
+        self.groups.push((name.clone(), group));
         name
     }
 
@@ -137,10 +143,15 @@ impl Configuration {
         for NamedCheck { name, check, .. } in &self.checks {
             checks.push(name, check.to_tree());
         }
-        let mut file = Entries::default();
+        let (mut file, mut cluster, mut properties, mut groups): (Entries, Entries, Entries, Entries) =
+            Default::default();
+        self.cluster_properties.iter().for_each(|(name, value)| properties.push(*name, value.clone()));
+        cluster.push_non_empty("properties", Tree::Map(properties));
+        self.groups.iter().for_each(|(name, group)| groups.push(name, group.clone().into_tree()));
         file.push("apiVersion", text("quorate/v1"));
+        file.push_non_empty("cluster", Tree::Map(cluster));
         file.push_non_empty("nodeChecks", Tree::Map(checks));
-        file.push_non_empty("groups", Tree::Map(self.groups.clone()));
+        file.push_non_empty("groups", Tree::Map(groups));
         file.push_non_empty("affinityRules", Tree::Map(self.rules.clone()));
         let mut alerts = Entries::default();
         for (index, recipient) in self.mail_recipients.iter().enumerate() {
@@ -184,6 +195,10 @@ impl NodeCheck {
 }
 
 impl Group {
+    pub(crate) fn is_template(&self) -> bool {
+        self.properties.get("Copies").is_some()
+    }
+
     fn into_tree(self) -> Tree {
         let mut resources = Entries::default();
         for resource in self.resources {

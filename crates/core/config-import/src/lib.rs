@@ -7,6 +7,7 @@
 
 mod configuration;
 mod error;
+mod failover;
 mod files;
 pub mod keepalived;
 pub mod pacemaker;
@@ -24,4 +25,20 @@ pub use report::{Construct, Finding, Location, Report, Verdict};
 pub struct Import {
     pub configuration: Configuration,
     pub report: Report,
+}
+
+const QUARANTINE_NOTE: &str =
+    "a node that crashes three times within an hour is the last choice for two hours (QuarantineThreshold)";
+const PAIR_NOTE: &str = "two nodes survive the loss of the one with fewer groups, but the loss of the other stops all groups. \
+    To survive either, add a witness on any NFS or SMB share: quorate quorum set --file-share DIR";
+const MAJORITY_NOTE: &str = "groups run only while more than half of the votes are present";
+
+impl Import {
+    /// Completes the report with what follows from the whole configuration.
+    fn new(configuration: Configuration, mut report: Report, nodes: usize) -> Import {
+        report.failovers = failover::estimate(&configuration);
+        // The file of a single node usually belongs to a pair.
+        report.notes.extend([QUARANTINE_NOTE, if nodes <= 2 { PAIR_NOTE } else { MAJORITY_NOTE }].map(String::from));
+        Import { configuration, report }
+    }
 }

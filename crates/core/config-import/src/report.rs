@@ -1,5 +1,6 @@
 //! The report: what became of each construct of the input.
 
+use crate::failover::Failover;
 use serde_json::{Value as Json, json};
 use std::collections::{BTreeMap, BTreeSet};
 use std::fmt;
@@ -73,6 +74,9 @@ impl fmt::Display for Finding<'_> {
 #[derive(Default, Debug)]
 pub struct Report {
     verdicts: BTreeMap<Construct, (Verdict, BTreeSet<String>)>,
+    /// What holds for the result as a whole.
+    pub(crate) notes: Vec<String>,
+    pub(crate) failovers: Vec<Failover>,
 }
 
 impl Report {
@@ -140,6 +144,8 @@ impl Report {
         });
         json!({
             "findings": findings.collect::<Json>(),
+            "failovers": self.failovers.iter().map(Failover::to_json).collect::<Json>(),
+            "notes": self.notes,
             "exact": self.count(Verdict::Exact),
             "approximated": self.count(Verdict::Approximated),
             "refused": self.count(Verdict::Refused),
@@ -147,10 +153,12 @@ impl Report {
     }
 }
 
-/// A line for each finding, and one with the totals.
+/// A line for each finding, group and note, and one with the totals.
 impl fmt::Display for Report {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         self.findings().try_for_each(|finding| writeln!(f, "{finding}"))?;
+        self.failovers.iter().try_for_each(|failover| writeln!(f, "failover: {failover}"))?;
+        self.notes.iter().try_for_each(|note| writeln!(f, "note: {note}"))?;
         let verdicts = [Verdict::Exact, Verdict::Approximated, Verdict::Refused];
         f.write_str(&verdicts.map(|verdict| format!("{} {verdict}", self.count(verdict))).join(", "))
     }

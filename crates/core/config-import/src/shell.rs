@@ -2,10 +2,18 @@
 
 pub(crate) use model::shell_word as quote;
 
-/// Returns `command` as one simple command, which cannot end or swallow those around it.
+/// Returns `command` in a form that cannot end or swallow those around it. A subshell has no arguments for `pgrep` to find.
 pub(crate) fn isolate(command: &str) -> String {
-    let is_compound = command.contains([';', '&', '|', '#', '<', '>', '(', '`']) || command.starts_with("exit");
-    if is_compound { format!("sh -c {}", quote(command)) } else { command.to_owned() }
+    if is_compound(command) { format!("(eval {})", quote(command)) } else { command.to_owned() }
+}
+
+pub(crate) fn as_user(user: &str, command: &str) -> String {
+    let command = if is_compound(command) { &format!("sh -c {}", quote(command)) } else { command };
+    format!("runuser -u {user} -- {command}")
+}
+
+fn is_compound(command: &str) -> bool {
+    command.contains([';', '&', '|', '#', '<', '>', '(', '`']) || command.starts_with("exit")
 }
 
 /// Returns a command that chooses among `arms`, each a value and a command, by an environment variable.

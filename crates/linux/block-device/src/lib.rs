@@ -49,7 +49,7 @@ pub use layout::{Layout, Volume};
 pub use mount_users::of as users_of;
 pub use operation::{DiskError, DiskErrorKind, DiskOperation};
 pub use os::mounts::Mount;
-pub use scan::ScannedDisk;
+pub use scan::{ScannedDisk, volume_groups};
 pub use stack::Stack;
 pub use sysfs::{Disk, Machine, Partition, PathState};
 pub use witness_blocks::{Blocks, SubprocessBlocks};

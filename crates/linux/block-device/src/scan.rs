@@ -10,6 +10,7 @@ use crate::scsi_block::BlockDevice;
 use crate::witness_blocks::{LABEL_PREFIX, witness_obstacle};
 use crate::{Disk, DiskError, FileSystem, Key, Layout, Machine, blkid, layout, multipathd};
 use serde::{Deserialize, Serialize};
+use std::collections::BTreeMap;
 use std::time::Duration;
 
 /// A disk that has not responded within this time is listed with only what the kernel knows about it.
@@ -80,9 +81,7 @@ fn read_content(machine: &Machine, scanned: &mut ScannedDisk) -> Result<(), Disk
     let export = blkid::export(&scanned.disk)?;
     scanned.file_systems = blkid::parse(&export, &scanned.disk);
     scanned.layout = Some(layout::read(machine, &scanned.disk, &export)?);
-    let members =
-        scanned.disk.devices().filter(|device| blkid::value(&export, device, "TYPE") == blkid::PHYSICAL_VOLUME);
-    let members = Vec::from_iter(members.map(str::to_owned));
+    let members = physical_volumes(&scanned.disk, &export);
     // Two nodes that each reach one half could not fence each other. If LVM does not work, the start says so.
     if !members.is_empty() && Lvm::on(&members).has_mirror().unwrap_or(false) {
         scanned
@@ -90,6 +89,38 @@ fn read_content(machine: &Machine, scanned: &mut ScannedDisk) -> Result<(), Disk
             .get_or_insert("its LVM RAID or mirror would fail with any one of its disks; mirror on the array".into());
     }
     Ok(())
+}
+
+fn physical_volumes(disk: &Disk, export: &str) -> Vec<String> {
+    let members = disk.devices().filter(|device| blkid::value(export, device, "TYPE") == blkid::PHYSICAL_VOLUME);
+    members.map(str::to_owned).collect()
+}
+
+/// Returns the id of one disk and the logical volumes of each volume group, by its name. Leaves out disks that cannot be
+/// read, and groups that are there twice, as beside a snapshot of the array.
+pub fn volume_groups(machine: &Machine) -> BTreeMap<String, (String, Vec<String>)> {
+    let disks = Vec::from_iter(machine.disks().into_iter().filter(|disk| !disk.id.is_empty()));
+    let read = |disk: &Disk| {
+        let members = Some(physical_volumes(disk, &blkid::export(disk).ok()?)).filter(|it| !it.is_empty())?;
+        let lvm = Lvm::on(&members);
+        Some((disk.id.clone(), lvm.physical_volumes().ok()?, lvm.logical_volumes().ok()?))
+    };
+    let (mut groups, mut seen, mut ambiguous) = (BTreeMap::new(), BTreeMap::new(), Vec::new());
+    for (id, members, volumes) in
+        in_parallel(&disks, Wait::All(10 * SCAN_TIMEOUT), move |it| Ok(read(it))).into_iter().flatten().flatten()
+    {
+        for member in members.iter().filter(|it| !it.is_missing()) {
+            let own = volumes.iter().filter(|it| it.vg_name == member.vg_name && it.is_ordinary());
+            let (first, _) = groups
+                .entry(member.vg_name.clone())
+                .or_insert((member.pv_uuid.clone(), (id.clone(), own.map(|it| it.full_name()).collect())));
+            let is_namesake = members.iter().all(|it| it.pv_uuid != *first);
+            if is_namesake || seen.insert(member.pv_uuid.clone(), id.clone()).is_some_and(|other| other != id) {
+                ambiguous.push(member.vg_name.clone());
+            }
+        }
+    }
+    groups.into_iter().filter(|(name, _)| !ambiguous.contains(name)).map(|(name, (_, group))| (name, group)).collect()
 }
 
 fn detect_witness(machine: &Machine, paths: Vec<Disk>) -> Option<String> {

@@ -756,6 +756,6 @@ message_table! {
     // Rolling restarts.
     1051 CopyIsRestarted { copy } "\"{copy}\" is being restarted";
     // Restarts as in Pacemaker.
-    1052 ItsStartFailureIsFatal {} "It has StartFailureIsFatal=1";
+    1052 ItsStartFailureIsFatal {} "its StartFailureIsFatal is 1";
     1053 AnyNumber {} "any number";
 }

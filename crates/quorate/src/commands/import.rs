@@ -3,10 +3,11 @@
 use crate::args::import::ImportCommand;
 use crate::exit_status::{Exit, Failure};
 use crate::output::Output;
-use config_import::pacemaker::{self, AgentName, AgentStatus};
+use config_import::pacemaker::{self, AgentName, AgentStatus, VolumeGroup};
 use config_import::{Files, Import, ImportError, Verdict, keepalived};
 use model::Win32Code;
 use ocf::{check_allowed, needs_promotion, read_metadata};
+use std::cell::LazyCell;
 use std::io::{self, Read};
 use std::path::Path;
 
@@ -16,7 +17,9 @@ pub(super) fn run(command: &ImportCommand, output: &Output) -> Result<(), Failur
             (keepalived::import(&LocalFiles, files, nodes), "quorate import keepalived --help")
         }
         ImportCommand::Pacemaker { file } => {
-            (pacemaker::import(&LocalFiles, file, &inspect_agent), "quorate import pacemaker --help")
+            let groups = LazyCell::new(|| block_device::volume_groups(&block_device::Machine::default()));
+            let find = |name: &str| groups.get(name).cloned().map(|(disk, volumes)| VolumeGroup { disk, volumes });
+            (pacemaker::import(&LocalFiles, file, &inspect_agent, &find), "quorate import pacemaker --help")
         }
     };
     let Import { configuration, report } = result.map_err(|error| to_failure(error).next(help))?;

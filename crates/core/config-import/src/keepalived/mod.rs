@@ -3,6 +3,7 @@
 
 mod config;
 mod convert;
+mod script_files;
 mod syntax;
 
 use crate::files::read_text;
@@ -49,7 +50,7 @@ pub fn import(files: &dyn Files, paths: &[PathBuf], nodes: &[String]) -> Result<
     if report.count(Verdict::Refused) > 0 {
         configuration.header.push("Incomplete: the report of the import lists what was refused.".into());
     }
-    Ok(Import { configuration, report })
+    Ok(Import::new(configuration, report, nodes.len()))
 }
 
 struct NodeName<'a> {
@@ -98,6 +99,7 @@ impl Loader<'_> {
         if config.instances.is_empty() {
             self.report.refuse(&location.construct("file"), "it has no vrrp_instance; give the main file of each node");
         }
+        script_files::inspect(self.files, path, &config, &mut self.report);
         self.nodes.push(Node { name: name.map(str::to_owned), config });
         Ok(conditions)
     }

@@ -5,11 +5,15 @@ use super::cib::rule::Scope;
 use super::cib::{Element, value};
 use super::context::{Context, Node, Outcome};
 use crate::Verdict::{Approximated, Exact, Refused};
-use crate::configuration::Names;
+use crate::configuration::{Names, WATCHDOG_TIMEOUT};
+use config_file::writer::Tree;
 use std::collections::BTreeMap;
 use std::net::IpAddr;
 
 const NODES_MAX: usize = 64;
+/// The default of SBD_WATCHDOG_TIMEOUT, which is not in the CIB.
+const SBD_TIMEOUT_S: u64 = 5;
+const WATCHDOG_TIMEOUT_S_MAX: u64 = 600;
 pub(super) const NO_REMOTE_NODES: &str = "there are no remote or guest nodes; make the machine a full node";
 
 const INTERNAL_OPTIONS: &str = "\
@@ -107,7 +111,15 @@ fn read_option(name: &str, text: &str, context: &mut Context) -> Outcome {
         ("symmetric-cluster", None) => (Refused, "its value is not a boolean"),
         ("default-resource-stickiness", _) => {
             context.default_stickiness = value::score(text).unwrap_or(0);
-            (Approximated, "only decides AutoFailbackType")
+            (Exact, "decides AutoFailbackType")
+        }
+        ("start-failure-is-fatal", Some(is_fatal)) => {
+            context.start_failure_is_fatal = is_fatal;
+            (Exact, "StartFailureIsFatal of each resource")
+        }
+        ("default-action-timeout", _) => {
+            context.default_timeout_ms = value::milliseconds(text).unwrap_or(0).max(context.default_timeout_ms);
+            (Approximated, "the timeout of agents that have none, but at least 20 s")
         }
         ("no-quorum-policy", _) if text == "stop" => (Exact, "groups stop without quorum"),
         ("no-quorum-policy", _) => (Approximated, "groups always stop without quorum"),
@@ -115,11 +127,24 @@ fn read_option(name: &str, text: &str, context: &mut Context) -> Outcome {
         ("maintenance-mode", _) | ("is-managed-default", Some(false)) => {
             (Refused, "Pacemaker would leave its resources running, so they could run twice; switch this off first")
         }
-        ("have-watchdog" | "fencing-watchdog-timeout", _) => (Approximated, "run `quorate cluster watchdog on`"),
+        ("fencing-watchdog-timeout", _) if value::milliseconds(text) == Some(0) => (Exact, "the default"),
+        // Pacemaker is told twice the timeout of the device.
+        ("fencing-watchdog-timeout", _) => use_watchdog(value::milliseconds(text).map(|ms| ms / 2_000), context),
+        ("have-watchdog", _) => use_watchdog(None, context),
         _ if name.contains("fenc") => {
             (Approximated, "leases replace fencing; a disk waits until its node is back or known to be off")
         }
         _ if INTERNAL_OPTIONS.split(' ').any(|it| it == name) => (Exact, "only Pacemaker itself needs it"),
         _ => (Approximated, "left out; the cluster has no such option"),
     }
+}
+
+/// Replaces SBD by the cluster's own watchdog.
+pub(super) fn use_watchdog(seconds: Option<u64>, context: &mut Context) -> Outcome {
+    let timeout =
+        context.configuration.cluster_properties.entry(WATCHDOG_TIMEOUT).or_insert(Tree::Number(SBD_TIMEOUT_S));
+    if let Some(seconds) = seconds {
+        *timeout = Tree::Number(seconds.clamp(SBD_TIMEOUT_S, WATCHDOG_TIMEOUT_S_MAX));
+    }
+    (Approximated, "WatchdogTimeout, without a disk; disable sbd.service, so that the cluster can arm /dev/watchdog")
 }

@@ -28,6 +28,9 @@ pub(super) struct Context<'a> {
     pub is_opt_in: bool,
     /// The cluster option that preceded `rsc_defaults`.
     pub default_stickiness: i64,
+    /// The timeout of an action that neither has one nor finds one in `op_defaults`.
+    pub default_timeout_ms: u64,
+    pub start_failure_is_fatal: bool,
     /// Elements whose content needs no findings of its own.
     pub covered: BTreeSet<Construct>,
     /// Pairs that took part in a lookup. Those without a finding have lost to another one.
@@ -45,6 +48,8 @@ impl<'a> Context<'a> {
             nodes: Vec::new(),
             is_opt_in: false,
             default_stickiness: 0,
+            default_timeout_ms: 20_000,
+            start_failure_is_fatal: true,
             covered: BTreeSet::new(),
             considered: BTreeSet::new(),
             inspect,

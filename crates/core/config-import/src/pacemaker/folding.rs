@@ -8,10 +8,12 @@ use crate::configuration::text;
 use config_file::writer::Tree;
 use resource_schema::{ADDRESS_TYPES, DRBD, DRBD_RESOURCE};
 
+pub(super) const FILE_SYSTEM: &str = "ocf:heartbeat:Filesystem";
+
 pub(super) fn fold(plan: &mut Plan, context: &mut Context) {
     for group in 0..plan.groups.len() {
-        let [disks, mut mounts, addresses, probes] =
-            [DRBD, "ocf:heartbeat:Filesystem", ADDRESS_TYPES[0], "ocf:heartbeat:azure-lb"].map(|name| {
+        let [disks, mut mounts, addresses, probes] = [DRBD, FILE_SYSTEM, ADDRESS_TYPES[0], "ocf:heartbeat:azure-lb"]
+            .map(|name| {
                 let members = plan.groups[group].resources.iter().copied();
                 members.filter(|it| plan.resources[*it].has_type(name)).collect::<Vec<usize>>()
             });
@@ -37,7 +39,7 @@ pub(super) fn fold(plan: &mut Plan, context: &mut Context) {
     }
 }
 
-fn device<'a>(mount: usize, plan: &Plan<'a>) -> &'a str {
+pub(super) fn device<'a>(mount: usize, plan: &Plan<'a>) -> &'a str {
     pairs::get(&plan.resources[mount].parameters, "device").unwrap_or_default()
 }
 
@@ -69,7 +71,7 @@ fn fold_mount(mount: usize, disks: &[usize], plan: &mut Plan, context: &mut Cont
     Ok(())
 }
 
-fn remove(resource: usize, used: &[&str], replacement: &str, plan: &mut Plan, context: &mut Context) {
+pub(super) fn remove(resource: usize, used: &[&str], replacement: &str, plan: &mut Plan, context: &mut Context) {
     let resource = &mut plan.resources[resource];
     resource.type_name = None;
     context.report.retract_approximation(&resource.element.construct);

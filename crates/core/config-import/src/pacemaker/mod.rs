@@ -8,7 +8,10 @@ mod constraints;
 mod context;
 mod coverage;
 mod folding;
+mod lvm;
+mod nfs_exports;
 mod output;
+mod owners;
 mod plan;
 mod resources;
 
@@ -32,11 +35,23 @@ pub enum AgentStatus {
     },
 }
 
+/// A volume group of LVM, as the caller's machine sees it.
+#[derive(Clone, Debug)]
+pub struct VolumeGroup {
+    /// The ID of one of its disks.
+    pub disk: String,
+    /// Each as `GROUP/VOLUME`.
+    pub volumes: Vec<String>,
+}
+
+const RETRY_NOTE: &str = "a node on which a resource has failed is tried again later, without a cleanup";
+
 /// Imports a whole CIB, its `configuration`, or its `resources`. Calls `inspect` at most once for each agent.
 pub fn import(
     files: &dyn Files,
     path: &Path,
     inspect: &dyn Fn(&AgentName) -> AgentStatus,
+    find_volume_group: &dyn Fn(&str) -> Option<VolumeGroup>,
 ) -> Result<Import, ImportError> {
     let mut report = Report::default();
     let text = read_text(files, path, &mut report)?;
@@ -46,17 +61,20 @@ pub fn import(
     let mut plan = resources::read(&cib, &mut context);
     constraints::apply(&cib, &mut plan, &mut context);
     folding::fold(&mut plan, &mut context);
+    lvm::fold(&mut plan, find_volume_group, &mut context);
+    nfs_exports::add_shares(files, path, &mut plan, &mut context);
     alerts::read(&cib, &mut context);
     output::write(&plan, &mut context);
     if !context.spend(0) {
         return Err(ImportError::Limit { location: Location::start_of(path), limit: STEPS_MAX, unit: "steps" });
     }
     coverage::check(&cib, &mut context);
-    let Context { mut configuration, report, .. } = context;
+    let Context { mut configuration, mut report, nodes, .. } = context;
+    report.notes.push(RETRY_NOTE.into());
     configuration.header.push("Imported from Pacemaker.".into());
     if report.count(Verdict::Refused) > 0 {
         let warning = "Incomplete: a group may lack a disk or a constraint. The report lists what was refused.";
         configuration.header.push(warning.into());
     }
-    Ok(Import { configuration, report })
+    Ok(Import::new(configuration, report, nodes.len()))
 }

@@ -8,7 +8,6 @@ use crate::Verdict::{Approximated, Exact};
 use crate::configuration::{self, Names, text};
 use config_file::writer::{Entries, Tree};
 use resource_schema::DRBD;
-use std::cmp::Reverse;
 use std::collections::BTreeMap;
 
 const WEIGHT_MAX: i64 = 1000;
@@ -23,6 +22,7 @@ pub(super) fn write(plan: &Plan, context: &mut Context) {
     let resources = plan.resources.iter().enumerate().filter(|(_, it)| it.type_name.is_some());
     let resources: NameTable =
         resources.map(|(index, it)| (index, context.configuration.resource_names.unique(&it.name))).collect();
+    let is_alone = plan.groups.iter().filter(|group| !group.resources.is_empty()).count() == 1;
     for (index, name) in &groups {
         let group = &plan.groups[*index];
         let mut written = configuration::Group::default();
@@ -31,11 +31,11 @@ pub(super) fn write(plan: &Plan, context: &mut Context) {
         {
             written.properties.push("Description", text(description));
         }
-        let owners = write_owners(group, &mut written, context);
+        let owners = super::owners::write(group, is_alone, &mut written, context);
         if group.kind.is_template() {
             write_copies(group, owners, &mut written.properties, context);
         } else {
-            write_checks(*index, plan, &mut written.properties);
+            write_checks(*index, plan, &mut written.properties, context);
         }
         written.properties.push_non_empty("AntiAffinityClassNames", Tree::texts(&group.anti_affinity));
         let providers = plan.group_dependencies.walk(*index, |it| !groups.contains_key(&it), context);
@@ -54,31 +54,6 @@ pub(super) fn write(plan: &Plan, context: &mut Context) {
     }
 }
 
-/// Returns the number of possible owners.
-fn write_owners(group: &Group, written: &mut configuration::Group, context: &mut Context) -> usize {
-    let names = |nodes: &[usize]| nodes.iter().map(|it| context.nodes[*it].name.clone()).collect();
-    let mut allowed: Vec<usize> = (0..context.nodes.len()).filter(|node| group.allows(*node)).collect();
-    if context.is_opt_in || allowed.len() < context.nodes.len() {
-        written.possible_owners = names(&allowed);
-    }
-    let score = |node: &usize| group.scores[*node].unwrap_or(0);
-    allowed.sort_by_key(|node| Reverse(score(node)));
-    if let (Some(best), Some(worst)) = (allowed.first().map(score), allowed.last().map(score)) {
-        written.preferred_owners = names(&allowed[..allowed.partition_point(|node| score(node) > worst)]);
-        // The agent's scores decide about a promotion too, and they are not in the CIB.
-        let can_fail_back = !group.kind.is_template() && group.role.is_none() && group.stickiness < INFINITY;
-        if can_fail_back && best - worst > group.stickiness.max(0) {
-            written.properties.push("AutoFailbackType", text("allow"));
-        }
-    } else if !context.nodes.is_empty() {
-        // An empty list of possible owners would mean all nodes.
-        written.properties.push("ForbiddenNodes", Tree::texts(context.nodes.iter().map(|node| &node.name)));
-        let reason = "Pacemaker allows no node to run all of its group, so each is forbidden; see quorate group allow";
-        context.judge(group.element, (Approximated, reason));
-    }
-    allowed.len()
-}
-
 fn write_copies(group: &Group, owners: usize, properties: &mut Entries, context: &mut Context) {
     let (copies, reason) = match group.clone_max.filter(|max| *max < owners || owners == 0 && *max < 64) {
         None => (text("all"), group.clone_max.map(|_| "nodes that join later may get copies beyond clone-max")),
@@ -88,15 +63,22 @@ fn write_copies(group: &Group, owners: usize, properties: &mut Entries, context:
         Some(max) => (Tree::Number(max as u64), Some("a replacement may start while another copy is still stopping")),
     };
     properties.push("Copies", copies);
+    if group.resources.len() > 1 {
+        context.judge(group.element, (Approximated, "where a member cannot start, those before it keep running"));
+    }
     if let Some(reason) = reason {
         context.judge(group.element, (Approximated, reason));
     }
 }
 
-fn write_checks(group: usize, plan: &Plan, properties: &mut Entries) {
+fn write_checks(group: usize, plan: &Plan, properties: &mut Entries, context: &Context) {
     // Templates cannot have checks, so their dependents take them.
-    let templates = plan.group_dependencies.providers(group).filter(|it| plan.groups[*it].kind.is_template());
-    let checks: BTreeMap<&String, &i64> = templates.chain([group]).flat_map(|it| &plan.groups[it].checks).collect();
+    let is_template = |it: usize| plan.groups[it].kind.is_template();
+    let templates = plan.group_dependencies.walk(group, is_template, context).into_iter().filter(|it| is_template(*it));
+    let mut checks: BTreeMap<&String, &i64> = BTreeMap::new();
+    for (name, loss) in templates.chain([group]).flat_map(|it| &plan.groups[it].checks) {
+        checks.entry(name).and_modify(|it| *it = loss.max(it)).or_insert(loss);
+    }
     let items = checks.iter().map(|(name, loss)| match **loss {
         INFINITY => (*name).clone(),
         loss => format!("{name}:{}", loss.min(WEIGHT_MAX)),

@@ -19,12 +19,30 @@ pub(super) struct Resource<'a> {
     pub properties: BTreeMap<&'static str, Tree>,
     /// What an OCF agent gets.
     pub parameters: Pairs<'a>,
+    /// The volume group that it activates, and the volume if it is only one.
+    pub lvm: Option<(&'a str, Option<&'a str>)>,
+    /// It is an NFS server whose exports are not in the CIB.
+    pub serves_exports_file: bool,
 }
 
 impl<'a> Resource<'a> {
     pub(super) fn new(element: &'a Element) -> Resource<'a> {
         let (name, properties, parameters) = (element.id().to_owned(), BTreeMap::new(), Pairs::new());
-        Resource { element, name, type_name: None, is_refused: false, properties, parameters }
+        Resource {
+            element,
+            name,
+            type_name: None,
+            is_refused: false,
+            properties,
+            parameters,
+            lvm: None,
+            serves_exports_file: false,
+        }
+    }
+
+    /// Returns whether it is written, by itself or as shares.
+    pub(super) fn is_written(&self) -> bool {
+        self.type_name.is_some() || self.serves_exports_file
     }
 
     pub(super) fn has_type(&self, type_name: &str) -> bool {
@@ -52,10 +70,13 @@ pub(super) struct Group<'a> {
     pub name: String,
     pub kind: Kind,
     pub clone_max: Option<usize>,
+    pub is_interleaved: bool,
     pub resources: Vec<usize>,
     /// The location score on each node; `None` where an opt-in cluster has none.
     pub scores: Vec<Option<i64>>,
     pub stickiness: i64,
+    /// An agent adds scores of its own, which are not in the CIB.
+    pub has_promotion_scores: bool,
     /// The score that a node loses when the check fails.
     pub checks: BTreeMap<String, i64>,
     pub anti_affinity: BTreeSet<String>,
@@ -66,8 +87,14 @@ pub(super) struct Group<'a> {
 }
 
 impl Group<'_> {
+    /// Pacemaker starts nothing on a node with a negative score, but an agent may make up for one.
     pub(super) fn allows(&self, node: usize) -> bool {
-        self.scores[node].is_some_and(|score| score > -INFINITY)
+        self.scores[node].is_some_and(|score| score >= 0) || self.has_promotion_scores && !self.bans(node)
+    }
+
+    /// Returns whether no further score can allow the node.
+    fn bans(&self, node: usize) -> bool {
+        self.scores[node].is_none_or(|score| score == -INFINITY)
     }
 }
 
@@ -149,9 +176,11 @@ impl<'a> Plan<'a> {
             name: element.id().to_owned(),
             kind,
             clone_max: None,
+            is_interleaved: false,
             resources: Vec::new(),
             scores: vec![(!context.is_opt_in).then_some(0); context.nodes.len()],
             stickiness: 0,
+            has_promotion_scores: kind == Kind::Drbd,
             checks: BTreeMap::new(),
             anti_affinity: BTreeSet::new(),
             role: None,
@@ -162,7 +191,7 @@ impl<'a> Plan<'a> {
     }
 
     pub(super) fn add_resource(&mut self, group: usize, resource: Resource<'a>) -> Target {
-        let (index, is_refused, is_written) = (self.resources.len(), resource.is_refused, resource.type_name.is_some());
+        let (index, is_refused, is_written) = (self.resources.len(), resource.is_refused, resource.is_written());
         self.resources.push(resource);
         self.groups[group].resources.push(index);
         self.groups[group].is_written |= is_written;
@@ -173,6 +202,7 @@ impl<'a> Plan<'a> {
         let mut role = Resource::new(self.groups[template].element);
         role.name = format!("{} {type_name}", role.name);
         role.type_name = Some(type_name.to_owned());
+        self.groups[group].has_promotion_scores |= type_name == PRIMARY_ROLE;
         self.groups[group].role = Some((template, self.resources.len()));
         self.add_resource(group, role)
     }
@@ -189,7 +219,7 @@ impl<'a> Plan<'a> {
     /// Returns whether both groups can run, but on no common node.
     pub(super) fn are_disjoint(&self, a: usize, b: usize) -> bool {
         let (a, b) = (&self.groups[a], &self.groups[b]);
-        let share_node = |a: &Group, b: &Group| (0..a.scores.len()).any(|node| a.allows(node) && b.allows(node));
+        let share_node = |a: &Group, b: &Group| (0..a.scores.len()).any(|node| !a.bans(node) && !b.bans(node));
         share_node(a, a) && share_node(b, b) && !share_node(a, b)
     }
 
@@ -202,6 +232,7 @@ impl<'a> Plan<'a> {
         to.resources.append(&mut from.resources);
         to.stickiness = add_scores(to.stickiness, from.stickiness);
         to.is_written |= std::mem::take(&mut from.is_written);
+        to.has_promotion_scores |= from.has_promotion_scores;
         to.role = to.role.or(from.role.take());
         for (score, other) in to.scores.iter_mut().zip(&from.scores) {
             *score = score.zip(*other).map(|(a, b)| add_scores(a, b));

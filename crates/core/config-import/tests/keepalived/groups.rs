@@ -10,7 +10,7 @@ fn instances_of_all_nodes_become_one_group() {
         json!({"Address": "192.0.2.1", "SubnetMask": "255.255.255.0", "Network": "eth0", "OverrideAddressMatch": 1});
     let expected = json!({"V": {
         "preferredOwners": ["n2", "n1"],
-        "properties": {"AutoFailbackType": "allow"},
+        "properties": {"AutoFailbackType": "allow", "OwnerSelection": "best"},
         "resources": {"IP Address 192.0.2.1": {"type": "IP Address", "properties": address}},
     }});
     assert_eq!(accepted(&import_pair(&a, &b, &["n1", "n2"]))["groups"], expected);

@@ -72,10 +72,29 @@ fn negative_set_separates_every_pair() {
 }
 
 #[test]
-fn order_across_nodes_has_to_be_optional() {
+fn order_across_nodes_becomes_group_dependency() {
     let order = |kind| import(&dummies("a b"), &format!("<rsc_order first='a' then='b' {kind}/>"));
     assert_eq!(groups(&order("score='0'"))["b"]["dependsOn"], json!(["a"]));
-    assert_refuses(&order(""), 3, "across nodes");
+    assert_eq!(groups(&order(""))["b"]["dependsOn"], json!(["a"]));
+    assert_eq!(order("").configuration.to_json()["cluster"]["properties"]["GroupDependencyTimeout"], u32::MAX);
+}
+
+#[test]
+fn address_can_precede_a_clone() {
+    let resources = agent("ip", "IPaddr2", "ip=192.0.2.1") + &clone("all", "", &dummies("a"));
+    let with = |more: &str| groups(&import(&resources, &format!("<rsc_order first='ip' then='all'/>{more}")));
+    assert_eq!(with("")["all"]["dependsOn"], json!(["ip"]));
+    assert_eq!(with(&colocation("ip", "all", "", "INFINITY"))["ip"]["dependsOn"], json!(["all"]));
+    assert_eq!(with(&colocation("all", "ip", "", "INFINITY"))["all"]["resources"]["a"]["dependsOn"], json!(["ip"]));
+}
+
+#[test]
+fn negative_sum_bans_a_node() {
+    let location = |id, node, score| format!("<rsc_location rsc='{id}' node='{node}' score='{score}'/>");
+    let constraints = location("g", "n1", -1) + &location("g", "n3", 10) + &location("b", "n3", -10);
+    let import = import(&format!("<group id='g'>{}</group>", dummies("a b")), &constraints);
+    assert_eq!(groups(&import)["g"]["resources"]["a"]["possibleOwners"], json!(["n2", "n3"]));
+    assert_says(&import, "approximated: rsc_location (3): it now holds for the whole group");
 }
 
 #[test]

@@ -2,23 +2,34 @@
 
 mod clones;
 mod constraints;
+mod differential;
 mod resources;
+mod storage;
 mod syntax;
 
-use config_import::pacemaker::{self, AgentName, AgentStatus};
+use config_import::pacemaker::{self, AgentName, AgentStatus, VolumeGroup};
 use config_import::{Import, ImportError, Verdict};
 use serde_json::Value;
 use std::collections::BTreeMap;
 use std::path::{Path, PathBuf};
 
 fn import_bytes(bytes: impl AsRef<[u8]>) -> Result<Import, ImportError> {
+    import_with_exports(bytes.as_ref(), "")
+}
+
+fn import_with_exports(cib: &[u8], exports: &str) -> Result<Import, ImportError> {
     let inspect = |agent: &AgentName| match agent.name.as_str() {
-        "LVM" => AgentStatus::Unsupported("it is a disk".into()),
+        "Raid1" => AgentStatus::Unsupported("it is a disk".into()),
         "Stateful" | "galera" => AgentStatus::Promotable { needs_promotion: true },
         "private" => AgentStatus::Missing,
         _ => AgentStatus::Plain,
     };
-    pacemaker::import(&BTreeMap::from([(PathBuf::from("cib"), bytes.as_ref().to_vec())]), Path::new("cib"), &inspect)
+    let find = |name: &str| {
+        (name == "a-b")
+            .then(|| VolumeGroup { disk: "naa.1".into(), volumes: vec!["a-b/data".into(), "a-b/raw".into()] })
+    };
+    let files = BTreeMap::from([(PathBuf::from("cib"), cib.to_vec()), ("exports".into(), exports.into())]);
+    pacemaker::import(&files, Path::new("cib"), &inspect, &find)
 }
 
 /// Returns a CIB with the nodes n1, n2 and n3. The arguments are on lines 2, 3 and 4.
@@ -66,10 +77,30 @@ fn colocation(dependent: &str, provider: &str, role: &str, score: &str) -> Strin
     format!("<rsc_colocation id='c' rsc='{dependent}' with-rsc='{provider}' with-rsc-role='{role}' score='{score}'/>")
 }
 
+/// Returns the groups without the properties that stand for Pacemaker's defaults.
 #[track_caller]
 fn groups(import: &Import) -> Value {
     assert_eq!(import.report.count(Verdict::Refused), 0, "{}", import.report);
-    import.configuration.to_json()["groups"].take()
+    let mut groups = import.configuration.to_json()["groups"].take();
+    remove_defaults(&mut groups);
+    groups
+}
+
+fn defaults() -> Value {
+    serde_json::json!({"RestartThreshold": u32::MAX, "StartFailureIsFatal": true, "PendingTimeout": 20_000, "MonitorTimeout": 20_000})
+}
+
+fn remove_defaults(value: &mut Value) {
+    let Some(map) = value.as_object_mut() else { return };
+    map.values_mut().for_each(remove_defaults);
+    map.retain(|name, value| {
+        name != "OwnerSelection" && defaults()[name] != *value && value.as_object().is_none_or(|it| !it.is_empty())
+    });
+}
+
+#[track_caller]
+fn assert_says(import: &Import, part: &str) {
+    assert!(import.report.to_string().contains(part), "{part}:\n{}", import.report);
 }
 
 #[track_caller]

@@ -43,6 +43,7 @@ fn values_come_from_templates_references_and_defaults() {
     assert_eq!(resource["privateProperties"], json!({"x": "1", "y": "2"}));
     let expected = json!({
         "LooksAlivePollInterval": 60_000, "MonitorTimeout": 5000, "PendingTimeout": 120_000, "RestartThreshold": 1,
+        "RestartPeriod": u32::MAX,
     });
     assert_eq!(resource["properties"], expected);
 }
@@ -77,7 +78,7 @@ fn similar_values_are_no_passwords() {
 #[test]
 fn unsupported_resources_are_refused() {
     for (resource, reason) in [
-        (agent("a", "LVM", "").as_str(), "a disk"),
+        (agent("a", "Raid1", "").as_str(), "a disk"),
         (&agent("a", "IPaddr2", "ip={{ vip }}"), "template variable"),
         (&agent("a", "Dummy", "leftover=none"), "reserved"),
         (&agent("a", "Dummy", "is_managed=false"), "twice"),
@@ -88,4 +89,25 @@ fn unsupported_resources_are_refused() {
     ] {
         assert_refuses(&import(resource, ""), 2, reason);
     }
+}
+
+#[test]
+fn defaults_of_pacemaker_are_written() {
+    let group = &import(&dummies("a"), "").configuration.to_json()["groups"]["a"];
+    assert_eq!(group["properties"]["OwnerSelection"], "best");
+    assert_eq!(group["resources"]["a"]["properties"], defaults());
+}
+
+#[test]
+fn report_has_the_failover_time_of_each_group() {
+    let resources = agent("ip", "IPaddr2", "ip=192.0.2.1")
+        + &agent("route", "Route", "")
+        + &dummies("a")
+        + &agent("fs", "Filesystem", "");
+    let times =
+        |import: Import| Value::from_iter((0..4).map(|it| import.report.to_json()["failovers"][it]["ms"].take()));
+    assert_eq!(times(import(&resources, "")), json!([1500, 1500, 11_500, null]));
+    let with_sbd = import(&(resources + "<primitive id='f' class='stonith' type='external/sbd'/>"), "");
+    assert_eq!(with_sbd.configuration.to_json()["cluster"]["properties"]["WatchdogTimeout"], 5);
+    assert_eq!(times(with_sbd), json!([1500, 1500, 20_250, 20_250]));
 }

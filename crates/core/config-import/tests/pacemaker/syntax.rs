@@ -12,7 +12,10 @@ fn encodings_and_fragments_give_the_same_groups() {
         format!("<configuration><resources>{}</resources></configuration>", dummies("a")).into_bytes(),
         format!("<resources>{}</resources>", dummies("a")).into_bytes(),
     ] {
-        assert_eq!(groups(&import_bytes(bytes).unwrap()), groups(&import_bytes(&whole).unwrap()));
+        // A fragment has no nodes, and so no preferred owners.
+        let resources =
+            |bytes: &[u8]| groups(&import_bytes(bytes).unwrap())["a"]["resources"].as_object().cloned().unwrap();
+        assert_eq!(resources(&bytes), resources(whole.as_bytes()));
     }
 }
 

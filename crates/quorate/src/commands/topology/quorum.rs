@@ -130,6 +130,6 @@ pub(super) async fn advise_pair(session: &Session<'_>) {
         if let Some(advice) = votes.pair_advice().filter(|_| votes.second_vote.is_some() || poll == POLLS) {
             return session.output.note(&advice);
         }
-        tokio::time::sleep(std::time::Duration::from_millis(50)).await;
+        sleep(POLL_INTERVAL).await;
     }
 }

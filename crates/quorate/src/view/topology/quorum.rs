@@ -43,7 +43,7 @@ impl QuorumView {
         let ([a, b], None) = (self.voters.as_slice(), &self.witness) else { return None };
         let effect = match &self.second_vote {
             _ if !self.quorum => {
-                "If the other machine is off, run `quorate quorum force --others-are-off` here".to_owned()
+                "Start the other machine. If it is lost for good, see `quorate quorum force --help`".to_owned()
             }
             Some(holder) => {
                 let other = if holder == a { b } else { a };

@@ -112,6 +112,7 @@ const ALLOWED: &[(&str, &[&str])] = &[
             "config-file",
             "role-planner",
             "config-import",
+            "block-device",
             "ocf",
             "drbd",
             "libvirt",

@@ -80,9 +80,6 @@ pub(super) fn command(statement: &Statement, script: &str, report: &mut Report) 
         return Err(Mistake::invalid(script, "in straight quotes"));
     }
     let Split { arguments, unquoted } = split(script)?;
-    if arguments.iter().any(|word| word.trim_end_matches(".service") == "keepalived") {
-        report.approximate(&statement.construct, "the command refers to keepalived, which will no longer run");
-    }
     let has_operator = ["|", "&&", " &", ";", "<", ">", "`", "$(", "[[ ", "! "].iter().any(|it| unquoted.contains(it));
     if !has_operator {
         return Ok(arguments.iter().map(|argument| shell::quote(argument)).collect::<Vec<_>>().join(" "));

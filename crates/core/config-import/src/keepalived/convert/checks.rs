@@ -64,10 +64,44 @@ pub(super) fn convert(members: &[Member], group: &mut Group, configuration: &mut
             entries.push(entry);
         }
     }
+    for link in watch_interfaces(members, configuration, report) {
+        can_fault = true;
+        entries.retain(|entry| entry.split(':').next() != Some(&link));
+        entries.push(link);
+    }
     group.properties.push_non_empty("NodeChecks", Tree::texts(entries));
     if can_fault {
         group.properties.push("StopWhenChecksFail", Tree::Bool(true));
     }
+}
+
+/// Returns checks of the interfaces that the instances use, since the loss of any is a fault of all. An address watches
+/// its own interface, so they are needed only if there is another one.
+fn watch_interfaces(members: &[Member], configuration: &mut Configuration, report: &mut Report) -> Vec<String> {
+    fn interfaces<'a>(member: &Member<'a>) -> BTreeSet<&'a String> {
+        let primary =
+            member.instances.iter().filter(|it| it.tracks_interface).filter_map(|it| Some(&it.interface.as_ref()?.0));
+        let addresses = member.instances.iter().flat_map(|it| &it.addresses);
+        primary.chain(addresses.filter_map(|it| it.device.as_ref())).collect()
+    }
+    let instances = || members.iter().flat_map(|member| &member.instances);
+    let used = interfaces(&members[0]);
+    if used.len() < 2 && instances().any(|it| !it.addresses.is_empty()) {
+        return Vec::new();
+    }
+    let add =
+        |name: &&String| configuration.add_check(&format!("link-{name}"), NodeCheck::new(Probe::Link((*name).clone())));
+    let checks = members.iter().all(|it| interfaces(it) == used).then(|| used.iter().map(add).collect::<Option<_>>());
+    checks.flatten().unwrap_or_else(|| {
+        for instance in instances() {
+            report.approximate(&instance.construct, "only the interfaces with addresses are watched, each for itself");
+        }
+        Vec::new()
+    })
+}
+
+pub(super) fn has_weights(member: &Member) -> bool {
+    weights_of(&tracked_by(member, &mut Report::default())).next().is_some()
 }
 
 fn weights_of(tracked: &TrackedByName) -> impl Iterator<Item = i32> {

@@ -55,6 +55,8 @@ fn judge_priorities(members: &[Member], node_count: usize, failback: &str) -> (V
         "the other priorities are unknown, so the node is preferred only with state MASTER; give the files of all nodes"
     } else if !preempt_alike || (1..members.len() - 1).contains(&ties) {
         "preferredOwners; only some nodes preempt each other, whereas AutoFailbackType applies to all"
+    } else if ties > 0 {
+        "preferredOwners; among equal priorities the order of the files decides, and not the highest address"
     } else {
         return (Verdict::Exact, format!("preferredOwners, with AutoFailbackType={failback}"));
     };

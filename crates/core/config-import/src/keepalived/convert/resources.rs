@@ -81,11 +81,8 @@ fn report_interface(instance: &Instance, report: &mut Report) {
             "it has no valid address; if a script moves one, the cluster cannot keep that from having two owners";
         report.approximate(&instance.construct, reason);
     }
-    let Some((interface, construct)) = &instance.interface else { return };
-    if instance.addresses.iter().any(|address| address.device.as_ref() == Some(interface)) {
-        report.exact(construct, "the network of the addresses");
-    } else {
-        report.approximate(construct, "no address is on this interface, so its failure does not move the group");
+    if let Some((_, construct)) = &instance.interface {
+        report.exact(construct, "the default for the addresses; its failure moves the group");
     }
 }
 

@@ -97,6 +97,7 @@ pub(super) fn apply<'a>(
     context: &mut Context,
 ) -> Vec<Colocation<'a>> {
     all.sort_by_key(|it| Reverse(it.score));
+    reduce_followers(&all, plan, context);
     let (mut merged, others): (Vec<_>, Vec<_>) =
         all.into_iter().partition(|it| it.score > 0 && !it.kinds(plan).into_iter().any(Kind::is_template));
     merged.retain(|colocation| {
@@ -119,11 +120,43 @@ pub(super) fn apply<'a>(
     merged
 }
 
+/// Makes ordinary groups of the clones that have to run beside a single resource, since only one instance can.
+fn reduce_followers(all: &[Colocation], plan: &mut Plan, context: &mut Context) {
+    let follows_one = |it: &Colocation, plan: &Plan| match it.kinds(plan) {
+        [Kind::Copies, Kind::Ordinary] => true,
+        [Kind::Copies, Kind::Drbd] => it.roles[1] == Role::Promoted,
+        _ => false,
+    };
+    while context.spend(all.len())
+        && let Some(it) = all.iter().find(|it| it.score == INFINITY && it.dependent.is_written && follows_one(it, plan))
+    {
+        let clone = &mut plan.groups[it.dependent.group];
+        clone.kind = Kind::Ordinary;
+        context.judge(clone.element, (Approximated, "an ordinary resource, since it runs only beside a single one"));
+    }
+}
+
 fn merge(it: &Colocation, others: &[Colocation], plan: &mut Plan, context: &Context) -> Result<Outcome, &'static str> {
     let [a, b] = it.groups(plan);
     if it.roles.contains(&Role::Unpromoted) {
         return Err("only a promotable agent has a Standby Role");
     }
+    let [dependent, provider] = [a, b].map(|group| &plan.groups[group]);
+    let restricts_provider =
+        (0..context.nodes.len()).any(|node| !dependent.allows(node) && provider.scores[node] > Some(-INFINITY));
+    let is_whole = |target: &Target| {
+        let element = plan.groups[target.group].element;
+        plan.targets.get(element.id()).is_some_and(|whole| whole.first == target.first && whole.last == target.last)
+    };
+    let outcome = match it.score {
+        _ if restricts_provider => {
+            (Approximated, "one group, which runs only where both may, whereas Pacemaker can run with-rsc alone")
+        }
+        INFINITY if is_whole(&it.dependent) && value::boolean(it.constraint.text("influence")) != Some(false) => {
+            (Exact, "one group")
+        }
+        _ => (Approximated, "one group, which always moves as a whole"),
+    };
     if a != b && context.spend(others.len() + plan.groups.len() / 16) {
         let outweighs = |other: &Colocation| {
             -other.score >= it.score
@@ -138,7 +171,7 @@ fn merge(it: &Colocation, others: &[Colocation], plan: &mut Plan, context: &Cont
         }
         plan.merge(a, b);
     }
-    Ok((Approximated, "one group, which always moves as a whole"))
+    Ok(outcome)
 }
 
 fn follow_copy(it: &Colocation, plan: &mut Plan, context: &Context) -> Result<Outcome, &'static str> {
@@ -212,10 +245,12 @@ pub(super) fn add_dependencies(merged: &[Colocation], plan: &mut Plan, context: 
             continue;
         }
         let is_ordered = |first: &usize| provider.last.iter().all(|it| plan.dependencies.needs(*first, *it, context));
-        if !dependent.first.iter().all(is_ordered)
-            && plan.dependencies.connect(&dependent.first, &provider.last, context)
-        {
-            context.judge(constraint, (Approximated, "the resource also starts after the one that it follows"));
+        if !dependent.first.iter().all(is_ordered) {
+            let reason = match plan.dependencies.connect(&dependent.first, &provider.last, context) {
+                true => "the resource also starts and restarts after the one that it follows",
+                false => "the resource starts first, so it keeps running if the one that it follows cannot",
+            };
+            context.judge(constraint, (Approximated, reason));
         }
     }
 }

@@ -9,6 +9,9 @@ use crate::pacemaker::context::{Context, Outcome};
 use crate::pacemaker::plan::{Group, Measurement, Plan};
 use std::collections::BTreeSet;
 
+const WHOLE_GROUP: &str = "it now holds for the whole group, whereas Pacemaker runs the first members on a node where \
+    a later one cannot run; give that one a group of its own if they have to fail over without it";
+
 /// For each node; `None` where the constraint does not apply.
 type Scores = Vec<Option<i64>>;
 
@@ -46,6 +49,9 @@ pub(super) fn apply<'a>(
             let group = &plan.groups[target.group];
             let is_replaced = !plan.is_written(target.group)
                 && (group.kind.is_template() || group.element.text("class") == "stonith");
+            let is_member = group.resources.len() > 1 && id != group.element.id() && target.first == target.last;
+            let is_later_member = is_member && target.first.first() != group.resources.first();
+            let before = group.scores.clone();
             let result = match (target.is_written, target.is_refused) {
                 (false, true) => Err(NAMES_REFUSED),
                 _ if is_replaced => Ok((Approximated, "left out; what replaces its resource works on every node")),
@@ -54,6 +60,12 @@ pub(super) fn apply<'a>(
                 _ => apply_node(source, &mut plan.groups[target.group], context),
             };
             context.judge(constraint, result.unwrap_or_else(|reason| (Refused, reason)));
+            let is_lowered = before.iter().zip(&plan.groups[target.group].scores).any(|(old, new)| new < old);
+            if is_later_member && (is_lowered || source.text("score").starts_with('-'))
+                || is_member && context.is_opt_in
+            {
+                context.judge(constraint, (Approximated, WHOLE_GROUP));
+            }
         }
     }
     Ok(())
@@ -73,7 +85,8 @@ fn add_scores(group: &mut Group, scores: &Scores) -> Outcome {
     match scores.iter().flatten().min() {
         None => (Approximated, "left out, because it applies to none of the nodes"),
         Some(&score) if score == -INFINITY || score == 0 => (Exact, "part of the possible owners"),
-        Some(_) => (Approximated, "scores only decide the order of the preferred owners"),
+        Some(..0) => (Exact, "part of the possible owners, which exclude a node whose scores add up to less than 0"),
+        Some(_) => (Exact, "part of the preferred owners"),
     }
 }
 
@@ -134,12 +147,11 @@ fn apply_measurement(
         (_, _, 0) => Ok((Approximated, "evaluated once, since a failing probe does not change its result")),
         (None, _, INFINITY) => Err("the CIB does not say what to probe; create a node check"),
         (None, ..) => Ok((Approximated, "left out, because the CIB does not say what to probe; create a node check")),
-        (_, true, INFINITY) => Err("a node check cannot stop a copy; name it in the groups that depend on the copies"),
         (Some(check), is_template, _) => {
             group.checks.entry(check.clone()).and_modify(|it| *it = loss.max(*it)).or_insert(loss);
             let reason = match loss {
-                INFINITY => "NodeChecks and StopWhenChecksFail",
                 _ if is_template => "the copies keep running, and the groups that depend on them get the node check",
+                INFINITY => "NodeChecks and StopWhenChecksFail",
                 _ => "a weight in NodeChecks, which moves the group whatever the other scores are",
             };
             Ok((Approximated, reason))

@@ -6,7 +6,10 @@ use crate::pacemaker::cib::Element;
 use crate::pacemaker::cib::value::{self, Role};
 use crate::pacemaker::context::{Context, Outcome};
 use crate::pacemaker::plan::{PRIMARY_ROLE, Plan, Target};
+use config_file::writer::Tree;
 use resource_schema::ADDRESS_TYPES;
+
+const DEPENDENCY_TIMEOUT: &str = "GroupDependencyTimeout";
 
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 enum Direction {
@@ -134,7 +137,7 @@ fn within_group(order: &Order, plan: &mut Plan, context: &Context) -> Result<Out
     }
 }
 
-fn between_groups(order: &Order, plan: &mut Plan, context: &Context) -> Result<Outcome, &'static str> {
+fn between_groups(order: &Order, plan: &mut Plan, context: &mut Context) -> Result<Outcome, &'static str> {
     let [dependent, provider] = [&order.dependent, &order.provider].map(|target| plan.group_of(target));
     let [from_template, on_template] = [dependent, provider].map(|group| plan.groups[group].kind.is_template());
     if !plan.is_written(provider) {
@@ -145,12 +148,25 @@ fn between_groups(order: &Order, plan: &mut Plan, context: &Context) -> Result<O
         return Ok((Approximated, "nothing waits for what replaces its resource"));
     }
     if on_template && plan.group_dependencies.providers(dependent).any(|it| it == provider) {
-        return Ok((Exact, "the group depends on the copy of its node"));
+        return Ok(match from_template && !plan.groups[dependent].is_interleaved {
+            true => (Approximated, "each copy depends on that of its node, as with interleave=true"),
+            false => (Exact, "the group depends on the copy of its node"),
+        });
     }
     let reason = match (on_template, order.is_optional) {
         (true, false) => "the group depends on the copy of its own node, and on no other",
         (true, true) => return Err("a dependency on copies is always mandatory"),
-        (false, false) => return Err("an order across nodes times out and restarts nothing; colocate the resources"),
+        (false, false) if from_template && plan.group_dependencies.needs(provider, dependent, context) => {
+            let reason = "the copies start first, as they do on the other nodes, and are not restarted with the group";
+            return Ok((Approximated, reason));
+        }
+        (false, false) if order.direction == Direction::Start => {
+            context.configuration.cluster_properties.insert(DEPENDENCY_TIMEOUT, Tree::AllBits);
+            "a dependency on the whole group, without a timeout; it orders starts, but stops and restarts nothing"
+        }
+        (false, true) if context.configuration.cluster_properties.contains_key(DEPENDENCY_TIMEOUT) => {
+            return Err("it would never time out, because another order across nodes is mandatory");
+        }
         _ if from_template || order.direction == Direction::Stop => return Err("only starts of ordinary groups wait"),
         _ => "a group dependency, which delays a start for at most GroupDependencyTimeout",
     };

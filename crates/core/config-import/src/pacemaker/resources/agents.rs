@@ -4,7 +4,7 @@ use super::{Primitive, built_in, measurements, parameters};
 use crate::Verdict::{Approximated, Refused};
 use crate::configuration::text;
 use crate::pacemaker::cib::Element;
-use crate::pacemaker::cluster::NO_REMOTE_NODES;
+use crate::pacemaker::cluster::{NO_REMOTE_NODES, use_watchdog};
 use crate::pacemaker::context::{Context, Outcome};
 use crate::pacemaker::plan::{Kind, Plan, Resource};
 use crate::pacemaker::{AgentName, AgentStatus, alerts};
@@ -12,7 +12,19 @@ use config_file::writer::Tree;
 use model::{Value, Version};
 use resource_schema::{LEFTOVER, Leftover, ResourceSettings, check_power_agent};
 
-const NEEDS_DLM: &str = "it needs the lock manager of Corosync; consider a shared volume";
+/// What else the CIB has.
+#[derive(Clone, Copy)]
+pub(super) struct CibContents {
+    pub has_exports: bool,
+    pub has_lvm: bool,
+}
+
+/// A session writes nothing, and whatever uses the disk is fenced or waited for.
+const ISCSI_INITIATOR: Outcome = (
+    Approximated,
+    "left out; let every node log in at boot, with node.startup=automatic, and keep the disk out of /etc/fstab",
+);
+pub(super) const NEEDS_DLM: &str = "it needs the lock manager of Corosync; consider a shared volume";
 
 /// Guests have their own disks, and go on writing to them if `stop` fails.
 const GUESTS: [&str; 5] = ["ManageVE", "VirtualDomain", "Xen", "lxc", "vmware"];
@@ -33,17 +45,22 @@ pub(super) fn may_promote(agent: &Element, context: &mut Context) -> bool {
 /// The error is the reason for refusing the primitive.
 pub(super) fn convert<'a>(
     primitive: &Primitive<'a>,
-    has_exports: bool,
+    cib: CibContents,
     plan: &mut Plan,
     context: &mut Context,
 ) -> Result<Resource<'a>, String> {
     let name = primitive.agent.text("type");
     let outcome = match primitive.agent.text("class") {
+        "stonith" if name.ends_with("sbd") || name == "fence_watchdog" => use_watchdog(None, context),
+        "stonith" if cib.has_lvm && ["fence_scsi", "fence_mpath"].contains(&name) => {
+            (Approximated, "a Physical Disk makes its own reservations; remove the old ones with sg_persist --clear")
+        }
         "stonith" => fence_device(name),
         "systemd" | "service" | "lsb" | "upstart" => match name.trim_end_matches(".service") {
-            "nfs" | "nfsserver" | "nfs-server" | "nfs-kernel-server" => nfs_server(has_exports),
+            "nfs" | "nfsserver" | "nfs-server" | "nfs-kernel-server" => return nfs_server(primitive, cib, context),
             "clvmd" | "cman" | "dlm" | "lvmlockd" | "o2cb" => (Refused, NEEDS_DLM),
-            "drbd" | "iscsi" | "iscsi-target" | "iscsitarget" | "open-iscsi" | "scst" | "target" => {
+            "iscsi" | "iscsid" | "open-iscsi" => ISCSI_INITIATOR,
+            "drbd" | "iscsi-target" | "iscsitarget" | "scst" | "target" => {
                 (Refused, "it leaves disks in the kernel, and no other node could tell when they are free")
             }
             _ => return built_in::service(primitive, context),
@@ -54,7 +71,10 @@ pub(super) fn convert<'a>(
                 ("heartbeat", "IPaddr" | "IPaddr2" | "IPv6addr") => return built_in::address(primitive, context),
                 ("heartbeat", "exportfs") => return built_in::export(primitive, context),
                 (_, "drbd") => return built_in::drbd(primitive, context),
-                ("heartbeat", "nfsserver" | "nfsnotify") => nfs_server(has_exports),
+                ("heartbeat", "nfsserver") => return nfs_server(primitive, cib, context),
+                ("heartbeat", "nfsnotify") => (Approximated, "left out; only clients of NFS 4 keep their locks"),
+                ("heartbeat", "LVM" | "LVM-activate") => return built_in::volume_group(primitive, context),
+                ("heartbeat", "iscsi") => ISCSI_INITIATOR,
                 ("heartbeat", "MailTo") => alerts::add_mail(primitive.parameter("email").unwrap_or_default(), context),
                 ("heartbeat" | "pacemaker", "ClusterMon") => alerts::LEFT_OUT,
                 ("heartbeat" | "pacemaker", "ping" | "pingd" | "ethmonitor") => {
@@ -73,7 +93,6 @@ pub(super) fn convert<'a>(
 /// A missing power agent is safe, because whatever needs one waits.
 fn fence_device(name: &str) -> Outcome {
     match (name.starts_with("fence_"), check_power_agent(name)) {
-        _ if name.ends_with("sbd") => (Approximated, "left out; run `quorate cluster watchdog on` instead"),
         (_, Ok(())) => (
             Approximated,
             "left out; give its agent and options to quorate node power-agent, or disks do not fail over by themselves",
@@ -87,11 +106,16 @@ fn fence_device(name: &str) -> Outcome {
     }
 }
 
-fn nfs_server(has_exports: bool) -> Outcome {
-    match has_exports {
-        true => (Approximated, "File Shares replace it, without its settings; enable nfs-server on every node"),
-        false => (Refused, "its exports are not in the CIB; create a File Share for each"),
-    }
+fn nfs_server<'a>(primitive: &Primitive<'a>, cib: CibContents, context: &mut Context) -> Result<Resource<'a>, String> {
+    let reason = match primitive.kind.is_template() {
+        true => "left out; enable nfs-server on every node",
+        false => "File Shares replace it, without its settings; enable nfs-server on every node",
+    };
+    context.judge_whole(primitive.element, (Approximated, reason));
+    Ok(Resource {
+        serves_exports_file: !cib.has_exports && !primitive.kind.is_template(),
+        ..Resource::new(primitive.element)
+    })
 }
 
 /// Returns why an agent works only with Pacemaker or Corosync.

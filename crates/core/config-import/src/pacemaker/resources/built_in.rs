@@ -7,9 +7,12 @@ use crate::pacemaker::cib::value;
 use crate::pacemaker::context::Context;
 use crate::pacemaker::plan::{Kind, Resource};
 use config_file::writer::Tree;
-use resource_schema::{ADDRESS_TYPES, DRBD, DRBD_RESOURCE, GENERIC_SERVICE, SERVICE_NAME, check_service_name};
+use resource_schema::{
+    ADDRESS_TYPES, DRBD, DRBD_RESOURCE, GENERIC_SERVICE, PHYSICAL_DISK, SERVICE_NAME, check_service_name,
+};
 use std::net::{IpAddr, Ipv4Addr};
 
+pub(crate) const FILE_SHARE: &str = "File Share";
 pub(super) const NO_COPIES: &str = "it must not run on two nodes at once, so it cannot have copies";
 
 /// Returns a resource without properties, and judges the parameters, of which the caller converts those in `used`.
@@ -88,8 +91,7 @@ pub(super) fn service<'a>(primitive: &Primitive<'a>, context: &mut Context) -> R
     check_service_name(name).map_err(|error| error.to_string())?;
     let mut resource = new_resource(primitive, GENERIC_SERVICE, &[], context)?;
     resource.properties.insert(SERVICE_NAME, text(name));
-    let reason = "a Generic Service, which needs a systemd unit of this name with a process that keeps running. \
-        Applying the file stops the unit";
+    let reason = "a Generic Service, which needs a systemd unit of this name. Applying the file stops the unit";
     context.judge(primitive.element, (Approximated, reason));
     Ok(resource)
 }
@@ -111,21 +113,46 @@ pub(super) fn export<'a>(primitive: &Primitive<'a>, context: &mut Context) -> Re
     let directory = primitive.parameter("directory").filter(|it| it.starts_with('/') && !it.contains(' '));
     let directory = directory.ok_or("a File Share needs exactly one directory")?;
     let clients = primitive.parameter("clientspec").ok_or("it has no clientspec")?;
-    let mut resource = new_resource(primitive, "File Share", &["directory", "clientspec", "options", "fsid"], context)?;
+    let mut resource = new_resource(primitive, FILE_SHARE, &["directory", "clientspec", "options", "fsid"], context)?;
     let mut options: Vec<&str> = primitive.parameter("options").unwrap_or_default().split(',').collect();
-    // Exports are read-only by default, unlike shares.
-    let is_read_only = options.iter().rfind(|it| ["ro", "rw"].contains(it)) != Some(&"rw");
     let fsid = primitive.parameter("fsid").map(|fsid| format!("fsid={fsid}"));
-    options.retain(|it| !(["", "ro", "rw"].contains(it) || fsid.is_some() && it.starts_with("fsid=")));
+    options.retain(|it| fsid.is_none() || !it.starts_with("fsid="));
     options.extend(fsid.as_deref());
-    resource.properties.extend([
-        ("Protocol", text("NFS")),
-        ("ShareName", text(primitive.element.id())),
-        ("Path", text(directory)),
-        ("Clients", Tree::texts(clients.split_whitespace())),
-        ("ReadOnly", Tree::Number(is_read_only.into())),
-        ("Options", Tree::texts(options)),
-    ]);
+    resource.properties.extend(share_properties(
+        primitive.element.id(),
+        directory,
+        clients.split_whitespace(),
+        options,
+    ));
     context.judge(primitive.element, (Approximated, "a File Share; the address of its group should depend on it"));
     Ok(resource)
+}
+
+pub(crate) fn share_properties<'a>(
+    name: &str,
+    directory: &str,
+    clients: impl Iterator<Item = &'a str>,
+    mut options: Vec<&str>,
+) -> [(&'static str, Tree); 6] {
+    // Exports are read-only by default, unlike shares.
+    let is_read_only = options.iter().rfind(|it| ["ro", "rw"].contains(it)) != Some(&"rw");
+    options.retain(|it| !["", "ro", "rw"].contains(it));
+    [
+        ("Protocol", text("NFS")),
+        ("ShareName", text(name)),
+        ("Path", text(directory)),
+        ("Clients", Tree::texts(clients)),
+        ("ReadOnly", Tree::Number(is_read_only.into())),
+        ("Options", Tree::texts(options)),
+    ]
+}
+
+/// Returns a disk that `lvm` completes, once its group is known.
+pub(super) fn volume_group<'a>(primitive: &Primitive<'a>, context: &mut Context) -> Result<Resource<'a>, String> {
+    if matches!(primitive.parameter("vg_access_mode"), Some("lvmlockd" | "clvmd")) {
+        return Err(super::agents::NEEDS_DLM.into());
+    }
+    let name = primitive.parameter("vgname").or(primitive.parameter("volgrpname")).ok_or("it names no volume group")?;
+    let resource = new_resource(primitive, PHYSICAL_DISK, &["vgname", "volgrpname", "lvname"], context)?;
+    Ok(Resource { lvm: Some((name.trim_start_matches("/dev/"), primitive.parameter("lvname"))), ..resource })
 }

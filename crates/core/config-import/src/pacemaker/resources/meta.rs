@@ -22,6 +22,10 @@ pub(super) fn is_legacy_option(name: &str) -> bool {
 }
 
 pub(super) fn convert(options: &Pairs, resource: &mut Resource, context: &mut Context) {
+    resource.properties.insert("RestartThreshold", Tree::AllBits);
+    if context.start_failure_is_fatal {
+        resource.properties.insert("StartFailureIsFatal", Tree::Bool(true));
+    }
     for (name, pair) in options {
         context.judge(pair, convert_option(name, pair.value(), resource).unwrap_or((Refused, "its value is invalid")));
     }
@@ -33,21 +37,25 @@ fn convert_option(name: &str, text: &str, resource: &mut Resource) -> Option<Out
         ("migration-threshold", _) => match value::score(text)? {
             failures @ 1..INFINITY => {
                 resource.properties.insert("RestartThreshold", Tree::Number(failures.unsigned_abs() - 1));
-                (Approximated, "RestartThreshold, which counts only within RestartPeriod")
+                resource.properties.entry("RestartPeriod").or_insert(Tree::AllBits);
+                (Exact, "RestartThreshold")
             }
-            _ => (Approximated, "the group still moves after three restarts"),
+            _ => (Exact, "restarts have no limit"),
         },
         ("failure-timeout", _) => match value::milliseconds(text)? {
-            0 => (Approximated, "failures still expire after RestartPeriod"),
+            0 => (Exact, "the default"),
             period => {
                 resource.properties.insert("RestartPeriod", Tree::Number(period));
                 if period > RETRY_PERIOD_MS {
                     resource.properties.insert("RetryPeriodOnFailure", Tree::Number(period));
                 }
-                (Approximated, "RestartPeriod")
+                (Approximated, "RestartPeriod; each failure expires by itself, and the group does not return then")
             }
         },
-        ("resource-stickiness", _) => value::score(text).map(|_| (Approximated, "only decides AutoFailbackType"))?,
+        ("resource-stickiness", _) => match value::score(text)? {
+            0.. => (Exact, "decides AutoFailbackType"),
+            _ => (Approximated, "counts as 0"),
+        },
         ("target-role", _) => match value::role(text) {
             Ok(value::Role::Started | value::Role::Promoted) => (Exact, "it starts when you bring its group online"),
             _ => (Approximated, "Pacemaker holds it back, but it starts if you bring its whole group online"),

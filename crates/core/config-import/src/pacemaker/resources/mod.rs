@@ -14,6 +14,7 @@ use super::cib::{Element, value};
 use super::context::Context;
 use super::plan::{Kind, PRIMARY_ROLE, Plan, Resource, Target};
 use crate::Verdict::{Exact, Refused};
+pub(super) use built_in::{FILE_SHARE, share_properties};
 pub(super) use parameters::description;
 use std::collections::BTreeMap;
 
@@ -38,7 +39,7 @@ struct Reader<'a> {
     templates: BTreeMap<&'a str, &'a Element>,
     resource_defaults: Vec<&'a Element>,
     operation_defaults: Vec<&'a Element>,
-    has_exports: bool,
+    contents: agents::CibContents,
 }
 
 pub(super) fn read<'a>(cib: &'a Element, context: &mut Context) -> Plan<'a> {
@@ -47,7 +48,10 @@ pub(super) fn read<'a>(cib: &'a Element, context: &mut Context) -> Plan<'a> {
         templates: cib.section("resources").filter(|it| it.tag == "template").map(|it| (it.id(), it)).collect(),
         resource_defaults: cib.children_named("rsc_defaults").collect(),
         operation_defaults: cib.children_named("op_defaults").collect(),
-        has_exports: cib.contains(&|it| it.text("type") == "exportfs"),
+        contents: agents::CibContents {
+            has_exports: cib.contains(&|it| it.text("type") == "exportfs"),
+            has_lvm: cib.contains(&|it| ["LVM", "LVM-activate"].contains(&it.text("type"))),
+        },
     };
     // Defaults are no mistake even if no resource looks them up.
     for defaults in [&reader.resource_defaults, &reader.operation_defaults] {
@@ -95,6 +99,8 @@ impl<'a> Reader<'a> {
         };
         let group = self.plan.add_group(clone, kind, context);
         self.plan.groups[group].clone_max = clone_max;
+        self.plan.groups[group].is_interleaved =
+            pairs::get(&options, "interleave").and_then(value::boolean) == Some(true);
         let target = self.read_member(&[clone], group, context);
         if target.is_refused || !target.is_written {
             return;
@@ -167,12 +173,12 @@ impl<'a> Reader<'a> {
         let mut parameters = pairs::collect(&owners, INSTANCE, scope, context);
         parameters.retain(|name, _| !meta::is_legacy_option(name));
         let primitive = Primitive { element, agent, parameters, kind: self.plan.groups[group].kind };
-        let converted = agents::convert(&primitive, self.has_exports, &mut self.plan, context);
+        let converted = agents::convert(&primitive, self.contents, &mut self.plan, context);
         let mut resource = converted.unwrap_or_else(|reason| {
             context.judge_whole(element, (Refused, reason));
             Resource { is_refused: true, ..Resource::new(element) }
         });
-        if resource.type_name.is_some() {
+        if resource.is_written() {
             if agent.tag == "template" {
                 context.judge(agent, (Exact, "copied into the resources that use it"));
             }

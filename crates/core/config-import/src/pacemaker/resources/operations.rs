@@ -12,8 +12,6 @@ use config_file::writer::Tree;
 use resource_schema::ocf::{MONITOR_DEPTH, MONITOR_TIMEOUT};
 use std::collections::{BTreeMap, BTreeSet};
 
-/// Pacemaker's default, which an action without a timeout of its own may rely on.
-const DEFAULT_TIMEOUT_MS: u64 = 20_000;
 const INTERVAL_MS_MIN: u64 = 10;
 
 /// Each value, with the element that sets it.
@@ -54,6 +52,18 @@ pub(super) fn convert(primitive: &Primitive, defaults: &[&Element], resource: &m
         }
         convert_settings(name, &settings, resource, context);
     }
+    if !operations.iter().any(|op| op.text("name") == "monitor" && value::milliseconds(op.text("interval")) != Some(0))
+    {
+        context.judge(
+            primitive.element,
+            (Approximated, "it has no monitor, but the cluster notices and repairs its failures"),
+        );
+    }
+    if resource.type_name.as_deref().is_some_and(AgentName::is_agent_type) {
+        for timeout in ["PendingTimeout", MONITOR_TIMEOUT] {
+            resource.properties.entry(timeout).or_insert(Tree::Number(context.default_timeout_ms));
+        }
+    }
 }
 
 fn convert_settings(action: &str, settings: &Settings, resource: &mut Resource, context: &mut Context) {
@@ -72,7 +82,7 @@ fn convert_settings(action: &str, settings: &Settings, resource: &mut Resource, 
             }
             ("timeout", "monitor", Some(ms)) => combine(resource, MONITOR_TIMEOUT, ms, u64::max),
             ("timeout", "start" | "stop" | "promote" | "demote", Some(ms)) => {
-                combine(resource, "PendingTimeout", ms.max(DEFAULT_TIMEOUT_MS), u64::max);
+                combine(resource, "PendingTimeout", ms.max(context.default_timeout_ms), u64::max);
                 (Approximated, "PendingTimeout is the longest timeout for a change of state")
             }
             ("OCF-CHECK-LEVEL", "monitor", _) if is_agent => combine(resource, MONITOR_DEPTH, depth.into(), u64::max),
@@ -104,6 +114,7 @@ fn convert_on_fail(action: &str, reaction: &str, resource: &mut Resource) -> Out
         ("stop", _) => (Approximated, "a failed stop is repeated, and the group waits for it"),
         ("demote", _) => (Approximated, "a failed demotion stops the resource"),
         ("promote", "block" | "stop") => (Refused, "after a failed promotion, the cluster tries another node"),
+        ("start", "restart") => (Exact, "the default"),
         (_, "restart") => (Exact, "a failure restarts it"),
         (_, "block" | "stop") => {
             resource.properties.extend([("RestartAction", Tree::Number(0)), ("RetryPeriodOnFailure", Tree::AllBits)]);
