@@ -100,12 +100,12 @@ failed_in_map() {
     is_undisturbed
     daemon_key() { multipathd getprkey map "$(map_of "$number")"; }
     daemon_key | grep -q 0x || fail "multipathd has no key of the owner"
-    # While the volume is open, the node cannot release the disk.
-    exec 8<"/dev/mapper/san-data@$first"
+    # While the volume is open, the node cannot release the disk. It would end any holder that it can find.
+    cp -aL "/dev/mapper/san-data@$first" /dev/hidden && /sbin/losetup -r /dev/loop40 /dev/hidden && rm /dev/hidden || fail "no loop device"
     multipathd fail path "$(path_to 2 "$number")"
     fails_over_in_time "$(seconds)"
     [ "$(daemon_key)" = none ] || fail "multipathd could still register the key $(daemon_key) of $first"
-    exec 8<&-
+    /sbin/losetup -d /dev/loop40 || fail "$first has found the holder"
     for controller in 1 2; do multipathd reinstate path "$(path_to $controller "$number")"; done
     await 60 "its paths return" has_paths "$number" 2
     await 120 "the volume is active only on the owner" has_only_owner

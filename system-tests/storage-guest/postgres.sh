@@ -56,6 +56,7 @@ start_load() {
     on 1 chown postgres "$1"
     on 1 chmod 700 "$1"
     as_postgres 1 "$PROGRAMS/initdb --no-sync --pgdata=$1" >/q/answer 2>&1 || fail "initdb: $(cat /q/answer)"
+    sync
     on 1 sh -c "echo 'host all all 10.0.0.0/24 trust' >>$1/pg_hba.conf"
     must group online Stock
     await 60 "clients find it by its name" sql -c "CREATE TABLE kept (number bigint)"
