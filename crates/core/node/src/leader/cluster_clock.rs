@@ -5,6 +5,19 @@ use model::{BootTime, ClusterTime};
 /// A leader that has not run for longer has been paused, probably with the resources whose timeouts it counts.
 const GAP_MS_MAX: u64 = 1_000;
 
+/// Minimum time between an entry and a tick that only records the time, and between such a tick and the deadline.
+const PROGRESS_MS_MIN: u64 = 1_000;
+/// A change of leader prolongs a wait by at most one part in this many.
+const PROGRESS_PARTS: u64 = 8;
+
+/// Returns whether the time has to be logged: at the deadline `due`, and now and then before it, because a new leader
+/// continues from the time that was `logged` last.
+pub(crate) fn needs_tick(logged: ClusterTime, now: ClusterTime, due: ClusterTime) -> bool {
+    let (unlogged_ms, remaining_ms) = (now.0.saturating_sub(logged.0), due.0.saturating_sub(now.0));
+    remaining_ms == 0
+        || remaining_ms >= PROGRESS_MS_MIN && unlogged_ms >= PROGRESS_MS_MIN.max(remaining_ms / PROGRESS_PARTS)
+}
+
 #[derive(Clone, Copy, Default)]
 pub(crate) struct ClusterClock {
     base: Option<(ClusterTime, BootTime)>,
@@ -41,6 +54,20 @@ impl ClusterClock {
 #[cfg(test)]
 mod tests {
     use super::*;
+
+    #[test]
+    fn few_ticks_keep_a_new_leader_from_restarting_a_wait() {
+        for (wait_ms, loss_ms_max, ticks_max) in [(10_000, 2_000, 10), (86_400_000, 10_800_000, 100)] {
+            let (mut logged, mut ticks) = (0, 0);
+            for now in (0..=wait_ms).step_by(100) {
+                if needs_tick(ClusterTime(logged), ClusterTime(now), ClusterTime(wait_ms)) {
+                    (logged, ticks) = (now, ticks + 1);
+                }
+                assert!(now - logged <= loss_ms_max);
+            }
+            assert!(logged == wait_ms && ticks <= ticks_max, "{ticks}");
+        }
+    }
 
     #[test]
     fn pause_of_the_leader_is_not_counted() {

@@ -5,6 +5,7 @@ use crate::effects::Effects;
 use crate::injected_faults::injected;
 use crate::input::Now;
 use crate::internal_error::{InternalError, Operation};
+use crate::leader::cluster_clock;
 use crate::leader::speculation::ProposeError;
 use crate::quorum::dynamic_quorum::VoterStep;
 use cluster_state::command::{ClusterCommand, Command, Entry, LogCommand, MemberCommand, NodeCommand, Rejoin, Reports};
@@ -111,7 +112,8 @@ impl Node {
         }
         self.clock.advance(self.state.time(), now.boot);
         let time = self.clock.now(self.state.time(), now.boot);
-        if self.state.next_due().is_some_and(|due| due <= time) && now.boot >= self.tick_retry_at {
+        let needs_tick = |due| cluster_clock::needs_tick(self.state.time(), time, due);
+        if self.state.next_due().is_some_and(needs_tick) && now.boot >= self.tick_retry_at {
             self.tick_retry_at = now.boot.plus_ms(TICK_RETRY_MS);
             self.block_overdue_stops(now, time);
             self.proposals.push(LogCommand::Tick);
