@@ -16,6 +16,11 @@ pub trait Files {
 
     /// Returns whether `path` leads to a regular file. Nothing else is included: reading a pipe could block forever.
     fn is_file(&self, path: &Path) -> bool;
+
+    /// Returns false if the file is known to lack the permission to execute it.
+    fn is_executable(&self, _path: &Path) -> bool {
+        true
+    }
 }
 
 /// Files in memory.

@@ -9,6 +9,7 @@ use model::Win32Code;
 use ocf::{check_allowed, needs_promotion, read_metadata};
 use std::cell::LazyCell;
 use std::io::{self, Read};
+use std::os::unix::fs::MetadataExt;
 use std::path::Path;
 
 pub(super) fn run(command: &ImportCommand, output: &Output) -> Result<(), Failure> {
@@ -76,5 +77,9 @@ impl Files for LocalFiles {
 
     fn is_file(&self, path: &Path) -> bool {
         path.is_file()
+    }
+
+    fn is_executable(&self, path: &Path) -> bool {
+        !path.metadata().is_ok_and(|it| it.mode() & 0o111 == 0)
     }
 }

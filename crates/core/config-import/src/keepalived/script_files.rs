@@ -30,7 +30,9 @@ pub(super) fn inspect(files: &dyn Files, main_file: &Path, config: &Config, repo
             report.approximate(construct, format!("the command {CONSEQUENCE}"));
         }
         for script in scripts_of(command) {
-            if let Some(problem) = problems.entry(script).or_insert_with(|| find_problem(files, main_file, script)) {
+            let is_executed = command.trim_start_matches(['\'', '"']).starts_with(&*script.to_string_lossy());
+            let find = || find_problem(files, main_file, script, is_executed);
+            if let Some(problem) = problems.entry((script, is_executed)).or_insert_with(find) {
                 report.approximate(construct, problem.as_str());
             }
         }
@@ -55,7 +57,8 @@ fn scripts_of(command: &str) -> Vec<&Path> {
     scripts
 }
 
-fn find_problem(files: &dyn Files, main_file: &Path, script: &Path) -> Option<String> {
+/// `is_executed` is false for a script that is passed to an interpreter.
+fn find_problem(files: &dyn Files, main_file: &Path, script: &Path, is_executed: bool) -> Option<String> {
     // A copy beside the node's own file comes first, because this machine may be another one.
     let tails = script.ancestors().skip(1).filter_map(|directory| script.strip_prefix(directory).ok());
     let mut places: Vec<PathBuf> = tails.map(|tail| main_file.with_file_name(tail)).collect();
@@ -68,14 +71,25 @@ fn find_problem(files: &dyn Files, main_file: &Path, script: &Path) -> Option<St
     let mut is_present = false;
     for (path, text) in found {
         is_present |= !matches!(text, Err(ImportError::Read { .. }));
-        if let Some(index) = text.unwrap_or_default().lines().position(controls_keepalived) {
+        if let Some(index) = text.as_deref().unwrap_or_default().lines().position(controls_keepalived) {
             return Some(format!("line {} of {} {CONSEQUENCE}", index + 1, path.display()));
+        }
+        if is_executed && !files.is_executable(path) {
+            return Some(format!("{} is not executable; keepalived ignores it, but now it fails", path.display()));
+        }
+        if is_executed && text.is_ok_and(|text| !text.starts_with("#!")) {
+            return Some(format!(
+                "{} has no #! line; keepalived may ignore it, but now a shell runs it",
+                path.display()
+            ));
         }
     }
     let is_tool = SYSTEM_DIRECTORIES.iter().any(|it| script.starts_with(it))
         && !SCRIPT_EXTENSIONS.iter().any(|it| script.extension().is_some_and(|own| own == *it));
-    (!is_present && !is_tool)
-        .then(|| format!("{} cannot be read here, and is assumed not to stop keepalived", script.display()))
+    let if_missing = "keepalived ignores a missing script, but now it fails";
+    (!is_present && !is_tool).then(|| {
+        format!("{} cannot be read here, and is assumed not to stop keepalived; {if_missing}", script.display())
+    })
 }
 
 fn controls_keepalived(line: &str) -> bool {

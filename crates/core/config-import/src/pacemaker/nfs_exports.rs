@@ -7,7 +7,7 @@ use super::plan::{Plan, Resource};
 use super::resources::{FILE_SHARE, share_properties};
 use crate::Verdict::{Approximated, Refused};
 use crate::files::read_text;
-use crate::{Files, ImportError, Report};
+use crate::{Files, Report};
 use std::collections::BTreeMap;
 use std::path::{Path, PathBuf};
 
@@ -22,7 +22,7 @@ pub(super) fn add_shares(files: &dyn Files, cib: &Path, plan: &mut Plan, context
         let element = plan.resources[server].element;
         let outcome = match exports.get_or_insert_with(|| read(files, cib)) {
             Ok(exports) => replace_server(server, group, exports, plan, context).map_err(str::to_owned),
-            Err(error) => Err(error.to_string()),
+            Err(error) => Err(error.clone()),
         };
         context.judge(element, outcome.map_or_else(|reason| (Refused, reason), |reason| (Approximated, reason.into())));
     }
@@ -75,7 +75,7 @@ fn replace_server(
 }
 
 /// Reads the files beside the CIB, or else those of this machine.
-fn read(files: &dyn Files, cib: &Path) -> Result<Exports, ImportError> {
+fn read(files: &dyn Files, cib: &Path) -> Result<Exports, String> {
     let mut exports = Exports::new();
     for main in [cib.with_file_name("exports"), "/etc/exports".into()] {
         let directory = main.with_extension("d");
@@ -84,7 +84,9 @@ fn read(files: &dyn Files, cib: &Path) -> Result<Exports, ImportError> {
             further.map(|name| directory.join(name)).chain([main]).filter(|it| files.is_file(it)).collect();
         paths.sort();
         for path in &paths {
-            parse(&read_text(files, path, &mut Report::default())?, &mut exports);
+            let text = read_text(files, path, &mut Report::default()).map_err(|error| error.to_string())?;
+            parse(&text, &mut exports)
+                .map_err(|word| format!("{} has an unmatched parenthesis in `{word}`", path.display()))?;
         }
         if !paths.is_empty() {
             break;
@@ -93,8 +95,8 @@ fn read(files: &dyn Files, cib: &Path) -> Result<Exports, ImportError> {
     Ok(exports)
 }
 
-/// Parses the format of exports(5).
-fn parse(text: &str, exports: &mut Exports) {
+/// Parses the format of exports(5). Fails with the malformed word.
+fn parse(text: &str, exports: &mut Exports) -> Result<(), String> {
     for line in text.replace("\\\n", " ").lines().map(str::trim) {
         let (directory, rest) = match line.strip_prefix('"') {
             Some(quoted) => quoted.split_once('"').unwrap_or_default(),
@@ -111,10 +113,33 @@ fn parse(text: &str, exports: &mut Exports) {
                 defaults = options;
                 continue;
             }
+            if word.contains('(') != word.ends_with(')') {
+                return Err(word.into());
+            }
             let (client, options) = word.trim_end_matches(')').split_once('(').unwrap_or((word, ""));
             let clients =
                 exports.entry((directory.replace("\\040", " "), format!("{defaults},{options}"))).or_default();
             clients.push(if client.is_empty() { "*" } else { client }.to_owned());
         }
+    }
+    Ok(())
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn space_within_options_is_an_error() {
+        assert_eq!(parse("/srv a(rw, sync)", &mut Exports::new()), Err("a(rw,".into()));
+    }
+
+    #[test]
+    fn access_stays_with_its_security_flavor() {
+        let options = |text: &str| {
+            format!("{:?}", share_properties("s", "/srv", ["*"].into_iter(), text.split(',').collect())[5])
+        };
+        assert!(options("sec=sys,ro,sec=krb5p,rw").contains("\"ro\""));
+        assert!(!options("sec=sys,ro").contains("\"ro\""));
     }
 }

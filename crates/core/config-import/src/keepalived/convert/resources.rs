@@ -8,6 +8,9 @@ use config_file::writer::{Entries, Tree};
 use std::collections::BTreeMap;
 use std::net::Ipv4Addr;
 
+/// Each check of a route runs its agent, which is a shell script.
+const ROUTE_CHECKS_PER_SECOND: usize = 4;
+
 pub(super) fn convert(members: &[Member], names: &mut Names, report: &mut Report) -> Vec<Resource> {
     let mut addresses: BTreeMap<_, Vec<&Address>> = BTreeMap::new();
     let mut routes: BTreeMap<_, Vec<&Route>> = BTreeMap::new();
@@ -27,11 +30,14 @@ pub(super) fn convert(members: &[Member], names: &mut Names, report: &mut Report
     let mut resources: Vec<Resource> =
         addresses.values().map(|copies| convert_address(copies, members.len(), names, report)).collect();
     let mut providers: Vec<String> = resources.iter().map(|address| address.name.clone()).collect();
+    let check_interval_s = routes.len().div_ceil(ROUTE_CHECKS_PER_SECOND) as u32;
     for ((has_gateway, parameters), copies) in routes {
         for Route { construct, .. } in &copies {
             let reason = "ocf:heartbeat:Route, which needs resource-agents, and conflicts with a route of the node \
                 itself to the same destination";
-            report.approximate(construct, reason);
+            let repair =
+                format!("if it is lost, a check every {check_interval_s} s restores it without notify scripts");
+            report.approximate(construct, format!("{reason}; {repair}"));
             if copies.len() < members.len() {
                 report.refuse(construct, "the route is not the same on all nodes");
             }
@@ -42,6 +48,7 @@ pub(super) fn convert(members: &[Member], names: &mut Names, report: &mut Report
         let name = names.unique(&format!("{} Route {}", members[0].name(), parameters["destination"]));
         let mut properties = Entries::default();
         parameters.iter().for_each(|(parameter, value)| properties.push(*parameter, text(value)));
+        properties.push("LooksAlivePollInterval", Tree::Number((check_interval_s * 1_000).into()));
         let depends_on = providers.clone();
         // Later routes wait for the addresses through this one, which keeps the number of dependencies linear.
         if !has_gateway || providers.len() > 1 {

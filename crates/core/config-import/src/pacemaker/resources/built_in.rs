@@ -134,9 +134,15 @@ pub(crate) fn share_properties<'a>(
     clients: impl Iterator<Item = &'a str>,
     mut options: Vec<&str>,
 ) -> [(&'static str, Tree); 6] {
+    // With several lists of security flavors, `ro` and `rw` belong to the list before them.
+    let mut flavors = options.iter().enumerate().filter(|(_, it)| it.starts_with("sec=")).map(|(index, _)| index);
+    let common_len = flavors.next().filter(|_| flavors.next().is_some()).unwrap_or(options.len());
+    let per_flavor = options.split_off(common_len);
     // Exports are read-only by default, unlike shares.
     let is_read_only = options.iter().rfind(|it| ["ro", "rw"].contains(it)) != Some(&"rw");
-    options.retain(|it| !["", "ro", "rw"].contains(it));
+    options.retain(|it| !["ro", "rw"].contains(it));
+    options.extend(per_flavor);
+    options.retain(|it| !it.is_empty());
     [
         ("Protocol", text("NFS")),
         ("ShareName", text(name)),
