@@ -20,6 +20,7 @@ use model::release::TERMINATE_TIMEOUT;
 use model::{
     ClusterTime, Epoch, GroupId, Incarnation, NOT_RELEASED, NodeId, Refused, ResourceId, Version, Win32Code, message,
 };
+use resource_schema::ocf::AgentName;
 use resource_schema::{Leftover, ResourceSettings};
 
 /// The wait of a group that may still have something running on `node`, outside the processes of its resource host.
@@ -196,7 +197,11 @@ impl State {
     /// Returns whether the resource may be frozen when its node's lease expires: it has not opted out, and no other node
     /// would wait for its `terminate` (leases 28).
     pub(crate) fn is_freezable(&self, resource: ResourceId) -> bool {
-        self.config.resource(resource).freezable && !self.blocks_failover(resource)
+        let config = self.config.resource(resource);
+        // No group waits for a route, but neither freezing nor the next owner would take it out of effect.
+        let is_local_setting =
+            || AgentName::is_agent_type(&config.type_name) && self.leftover(resource) == Leftover::Fenced;
+        config.freezable && !self.blocks_failover(resource) && !is_local_setting()
     }
 
     /// Returns whether the next owner has to wait for the resource's `terminate` (leases 20).
