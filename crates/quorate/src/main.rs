@@ -48,7 +48,7 @@ fn main() -> ExitCode {
         return status;
     }
     completion::complete_if_requested();
-    let mut cli = match args::fast_parse::parse(std::env::args_os()).map_or_else(Cli::try_parse, Ok) {
+    let mut cli = match Cli::try_parse() {
         Ok(cli) => cli,
         Err(error) => return usage::report(&args::help::with_grouped_commands(error)),
     };

@@ -5,7 +5,6 @@ pub(crate) mod access;
 pub(crate) mod configuration;
 pub(crate) mod db;
 pub(crate) mod dev;
-pub(crate) mod fast_parse;
 pub(crate) mod help;
 pub(crate) mod import;
 pub(crate) mod json;
