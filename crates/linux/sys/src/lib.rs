@@ -6,4 +6,4 @@ mod fork;
 pub mod watchdog;
 
 pub use caller::Caller;
-pub use fork::fork;
+pub use fork::{fork, fork_sibling};

@@ -6,7 +6,6 @@
 
 use crate::process::subreaper;
 use crate::process::subreaper::fd_passing::receive;
-use rustix::process::{WaitOptions, waitpid};
 use std::fs::File;
 use std::io;
 use std::os::fd::{AsFd, OwnedFd};
@@ -30,28 +29,17 @@ fn serve() -> io::Result<()> {
     release_files()?;
     while let Some((_, descriptors)) = receive(&host)? {
         let Some(socket) = descriptors.into_iter().next().map(UnixStream::from) else { continue };
-        match sys::fork() {
+        // The host is the parent of every subreaper.
+        match sys::fork_sibling() {
             Ok(None) => {
                 drop(host);
-                return reparent_to_host(socket);
+                return subreaper::serve(socket);
             }
-            Ok(Some(intermediate)) => drop(waitpid(Some(intermediate), WaitOptions::empty())?),
+            Ok(Some(_)) => {}
             Err(error) => subreaper::report_fork_failure(&socket, &error),
         }
     }
     Ok(())
-}
-
-/// Forks again and exits, so that the new subreaper is reparented to the host.
-fn reparent_to_host(socket: UnixStream) -> io::Result<()> {
-    match sys::fork() {
-        Ok(None) => subreaper::serve(socket),
-        Ok(Some(_)) => Ok(()),
-        Err(error) => {
-            subreaper::report_fork_failure(&socket, &error);
-            Ok(())
-        }
-    }
 }
 
 /// Redirects the standard streams and leaves the working directory, so that subreapers keep no file open and no file
