@@ -13,6 +13,7 @@ pub struct Guid(pub [u8; 16]);
 
 /// Byte order, compared as one integer for speed: `apply` spends most of its time in maps keyed by GUID.
 impl Ord for Guid {
+    #[inline]
     fn cmp(&self, other: &Guid) -> Ordering {
         u128::from_be_bytes(self.0).cmp(&u128::from_be_bytes(other.0))
     }

@@ -1,6 +1,7 @@
 //! Reads processes from `/proc` (`proc(5)`). A result is `None` or empty only if the process is gone.
 
 use rustix::io::Errno;
+use std::collections::{BTreeMap, BTreeSet};
 use std::ffi::OsStr;
 use std::fs;
 use std::io::{self, ErrorKind};
@@ -97,13 +98,15 @@ pub fn own_children() -> io::Result<Vec<i32>> {
 
 /// Returns all descendants of `ancestors`, parents before their children.
 pub fn descendants(ancestors: &[ProcessStat], all: &[ProcessStat]) -> Vec<ProcessStat> {
-    let mut found: Vec<ProcessStat> = ancestors.to_vec();
-    let mut next = 0;
+    // A pid that was reused in the meantime must not cause a cycle.
+    let roots: BTreeSet<_> = ancestors.iter().map(|process| (process.pid, process.start_time)).collect();
+    let mut children: BTreeMap<i32, Vec<ProcessStat>> = BTreeMap::new();
+    for process in all.iter().filter(|process| !roots.contains(&(process.pid, process.start_time))) {
+        children.entry(process.parent).or_default().push(*process);
+    }
+    let (mut found, mut next) = (ancestors.to_vec(), 0);
     while let Some(parent) = found.get(next).map(|process| process.pid) {
-        // A pid that was reused in the meantime must not cause a cycle.
-        let is_new = |process: &&ProcessStat| process.parent == parent && !found.contains(process);
-        let children: Vec<ProcessStat> = all.iter().filter(is_new).copied().collect();
-        found.extend(children);
+        found.extend(children.remove(&parent).unwrap_or_default());
         next += 1;
     }
     found.split_off(ancestors.len())

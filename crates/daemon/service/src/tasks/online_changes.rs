@@ -10,11 +10,14 @@ use cluster_state::config::ResourceConfig;
 use model::{Attempt, ResourceId, ResourceState, Version};
 use resource_schema::ocf::{AgentName, RELOAD_ACTION};
 use std::collections::BTreeMap;
-use std::time::Duration;
+use std::time::{Duration, Instant};
 use tokio::time::sleep;
 
 /// Minimum interval between two checks of a changing state.
 const POLL_INTERVAL: Duration = Duration::from_millis(500);
+/// A check visits every resource of this node, so the pause grows with the time that it took.
+const PAUSE_FACTOR: u32 = 50;
+const PAUSE_MAX: Duration = Duration::from_secs(3);
 
 /// The last state that was checked, and the attempts that were online or terminating here at that time.
 struct LastCheck {
@@ -27,14 +30,15 @@ pub async fn watch(api: ClientApi) {
     let mut latest = api.router.latest.clone();
     let mut last_check: Option<LastCheck> = None;
     loop {
-        let state = &latest.get().state;
+        let (state, started) = (&latest.get().state, Instant::now());
         if state.version() >= Version::SECOND {
             last_check = Some(send_changes(&api, state, last_check.as_ref()));
         }
+        let pause = POLL_INTERVAL + started.elapsed() * PAUSE_FACTOR;
         if !latest.changed().await {
             return;
         }
-        sleep(POLL_INTERVAL).await;
+        sleep(pause.min(PAUSE_MAX)).await;
     }
 }
 
