@@ -231,8 +231,8 @@ impl Agent {
             }
         }
         // Among simultaneous starts, groups with higher priority go first (policies 8.17).
-        commands[first_new..].sort_by_cached_key(|command| match command {
-            HostCommand::Start(spec) => Reverse(state.start_priority(spec.group)),
+        commands[first_new..].sort_by_key(|command| match command {
+            HostCommand::Start(spec) => Reverse(spec.priority),
             HostCommand::Stop { .. } | HostCommand::Terminate { .. } => Reverse(u32::MAX),
             // Other commands must follow the start of their attempt.
             _ => Reverse(0),

@@ -37,6 +37,7 @@ pub fn start_to_wire(start: &Start) -> wire::Start {
         continues: start.continues,
         freezable: start.freezable,
         is_takeover: start.is_takeover,
+        priority: start.priority,
         secrets: start.secrets.values.clone(),
         secret_error: start.secrets.error.clone(),
     }
@@ -80,6 +81,7 @@ pub fn start_from_wire(start: wire::Start) -> Result<Start, DecodeError> {
         continues: start.continues,
         freezable: start.freezable,
         is_takeover: start.is_takeover,
+        priority: start.priority,
         secrets: Secrets { values: start.secrets, error: start.secret_error },
     })
 }
@@ -129,6 +131,7 @@ mod tests {
             continues: true,
             freezable: true,
             is_takeover: true,
+            priority: 3_000,
             secrets: Secrets { values: vec!["a".into()], error: "b".into() },
         };
         let wire = start_to_wire(&start);

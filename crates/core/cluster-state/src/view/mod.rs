@@ -177,6 +177,7 @@ impl State {
             continues: false,
             freezable: false,
             is_takeover: false,
+            priority: 0,
             secrets: Default::default(),
         };
         Some(start)
@@ -217,6 +218,7 @@ impl State {
             continues: self.resumes_migration(resource, assignment.attempt, owner),
             freezable: self.is_freezable(resource),
             is_takeover: self.is_takeover(resource),
+            priority: self.start_priority(config.group),
             secrets: Default::default(),
         }
     }

@@ -80,6 +80,7 @@ mod tests {
             continues: false,
             freezable: false,
             is_takeover: false,
+            priority: 0,
             secrets: Default::default(),
         };
         adapt(&mut start, host);

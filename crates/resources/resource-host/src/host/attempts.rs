@@ -117,6 +117,7 @@ impl Host {
             return;
         }
         let processes = self.processes_of(&start);
+        processes.set_priority(start.priority);
         let migration = self.migrations.remove(&start.resource);
         let AttemptContext { context, processes, addresses, services, disks } =
             self.context_factory.build(start, processes, &reporter, stop_request);

@@ -221,6 +221,7 @@ impl Host {
         let services = Rc::new(services);
         let (file_limit, shared) = (raise_file_limit(), SharedPrograms::default());
         let spawner = Rc::new(Spawner {
+            queue: Rc::default(),
             lease,
             children,
             node,

@@ -12,6 +12,7 @@ use crate::process::identity;
 use crate::process::job;
 use crate::process::output::Output;
 use crate::process::shared_programs::{Membership, MembershipHandle, SharedPrograms};
+use crate::process::spawn_queue::SpawnQueue;
 use crate::process::subreaper::link::{POLL_INTERVAL_MIN, ProgramRun, Subreaper};
 use model::{ResourceId, Win32Code};
 use resource_types::context::process::Quota;
@@ -41,6 +42,7 @@ pub(crate) struct Spawner {
     /// Soft limit for open files that applications get. The host has raised its own.
     pub(crate) file_limit: Option<u64>,
     pub(crate) shared: SharedPrograms,
+    pub(crate) queue: Rc<SpawnQueue>,
     /// Health checks that are starting and have not reported back yet.
     pub(crate) starting_checks: InFlightCounter,
     /// Resources that were found running outside this host. Whatever has started them there may do so again.
@@ -62,6 +64,8 @@ pub(crate) struct AttemptProcesses {
     spawner: Rc<Spawner>,
     owner: Owner,
     policy: SpawnPolicy,
+    /// The priority of the first program. Later ones, such as health checks, go before all starts.
+    priority: Cell<Option<u32>>,
     /// Exists from the first start until the attempt's processes are gone.
     cgroup: RefCell<Option<Cgroup>>,
     quota: Cell<Quota>,
@@ -79,8 +83,23 @@ type KeptRuns = Rc<RefCell<Vec<Rc<ProgramRun>>>>;
 
 impl AttemptProcesses {
     pub(crate) fn new(spawner: Rc<Spawner>, owner: Owner, policy: SpawnPolicy) -> AttemptProcesses {
-        let (cgroup, quota, quota_cgroups, read_delay, memberships, kept) = Default::default();
-        AttemptProcesses { spawner, owner, policy, cgroup, quota, quota_cgroups, read_delay, memberships, kept }
+        let (priority, cgroup, quota, quota_cgroups, read_delay, memberships, kept) = Default::default();
+        AttemptProcesses {
+            spawner,
+            owner,
+            policy,
+            priority,
+            cgroup,
+            quota,
+            quota_cgroups,
+            read_delay,
+            memberships,
+            kept,
+        }
+    }
+
+    pub(crate) fn set_priority(&self, priority: u32) {
+        self.priority.set(Some(priority));
     }
 
     /// Returns whether the resource's service may be running outside this host, as after a restart by hand.
@@ -152,6 +171,10 @@ impl AttemptProcesses {
         mut command: ProcessCommand,
         read_delay: Option<ReadDelay>,
     ) -> Result<Box<dyn Process>, Failure> {
+        let permit = match self.priority.take() {
+            Some(priority) => Some(self.spawner.queue.acquire(priority).await),
+            None => None,
+        };
         self.require_lease()?;
         self.ensure_cgroup()?;
         let job = self.encode_job(&command)?;
@@ -162,6 +185,7 @@ impl AttemptProcesses {
         };
         let until = self.spawner.lease.until();
         let subreaper = self.spawner.children.acquire_subreaper(until).await.map_err(spawn_failure)?;
+        drop(permit);
         // From here on, dropping `process` kills it.
         let process = HostedProcess::new(self.owner, subreaper, Rc::clone(&self.kept));
         if self.owner.is_terminating() {

@@ -14,6 +14,7 @@ pub(crate) mod origin;
 pub(crate) mod output;
 mod quota;
 pub(crate) mod shared_programs;
+pub(crate) mod spawn_queue;
 pub(crate) mod subreaper;
 pub(crate) mod sweep;
 pub(crate) mod usage;

@@ -237,6 +237,9 @@ pub struct Start {
     /// The group was online on another node a moment ago.
     #[prost(bool, tag = "861")]
     pub is_takeover: bool,
+    /// Of the attempts that wait for a process, those with a higher value go first.
+    #[prost(uint32, tag = "862")]
+    pub priority: u32,
     /// The secrets that the properties contain, which the host keeps out of logs and reports.
     #[prost(string, repeated, tag = "880")]
     pub secrets: ::prost::alloc::vec::Vec<::prost::alloc::string::String>,
