@@ -6,6 +6,7 @@
 pub(crate) mod cluster_shutdown;
 pub(crate) mod drain;
 pub(crate) mod effects;
+mod group_commit;
 pub(crate) mod hand_over;
 pub(crate) mod health;
 pub(crate) mod host_exit;
@@ -119,7 +120,10 @@ impl EventLoop {
                 Ok(event) => {
                     events.push(event);
                     events.extend(inbox.try_iter().take(INPUT_BATCH_MAX));
-                    self.wait_for_group_commit(inbox, &mut events);
+                    if self.node.is_leader() && !self.is_log_flushed() {
+                        let is_request = |event: &Event| matches!(event, Event::Request { .. });
+                        group_commit::extend_batch(&mut events, inbox, is_request, GROUP_COMMIT_DELAY);
+                    }
                 }
                 Err(RecvTimeoutError::Timeout) => {}
                 Err(RecvTimeoutError::Disconnected) => return ExitReason::Stopped,
@@ -141,22 +145,6 @@ impl EventLoop {
                 self.host.close();
                 return exit_reason;
             }
-        }
-    }
-
-    /// Group commit: while the disk is busy with earlier entries, waits for more requests, so that they share one message
-    /// and one sync on each follower. Any other event ends the wait, including the end of that write.
-    fn wait_for_group_commit(&self, inbox: &Receiver<Event>, events: &mut Vec<Event>) {
-        let is_request = |event: &Event| matches!(event, Event::Request { .. });
-        if !self.node.is_leader() || self.is_log_flushed() || !events.iter().all(is_request) {
-            return;
-        }
-        let deadline = clock::boot_time() + GROUP_COMMIT_DELAY;
-        while events.len() < INPUT_BATCH_MAX
-            && events.last().is_some_and(is_request)
-            && let Ok(event) = inbox.recv_timeout(Duration::from_nanos(deadline.since_ns(clock::boot_time())))
-        {
-            events.push(event);
         }
     }
 
