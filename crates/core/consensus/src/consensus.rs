@@ -3,6 +3,8 @@
 
 mod log_queries;
 
+mod election;
+
 use bytes::Bytes;
 use model::{VOTERS_MAX, VoterId};
 use raft::eraftpb;
@@ -67,6 +69,8 @@ pub struct Consensus {
     pub(crate) engine: RawNode<LogWindow>,
     role_state: RoleState,
     election_timer: ElectionTimer,
+    /// A request since the last tick that got no response, because this node still believed in its leader.
+    ignored_pre_vote: Option<eraftpb::Message>,
     reads: PendingReads,
     /// Reads received before this leader's first commit, which the engine cannot serve yet.
     postponed_reads: Vec<eraftpb::Message>,
@@ -106,6 +110,7 @@ impl Consensus {
             role_state: RoleState { term: vote.term, role: StateRole::Follower, leader: 0 },
             engine,
             election_timer: ElectionTimer::new(min, max, config.heartbeat_ticks, config.seed ^ config.me.as_u64()),
+            ignored_pre_vote: None,
             reads: PendingReads::new(config.me, config.seed, min),
             postponed_reads: Vec::new(),
             outbox: Outbox::default(),
@@ -146,14 +151,10 @@ impl Consensus {
         self.extra.presence.tick();
         self.engine.tick();
         self.election_timer.tick(self.outbox.is_writing_vote());
-        let timed_out = self.engine.raft.election_elapsed >= self.election_timer.timeout_ticks();
-        let may_campaign = || self.engine.raft.promotable() && self.may_campaign() && self.may_request_extra_vote();
-        if timed_out && !self.is_leader() && may_campaign() && !self.awaits_witness() {
-            self.engine.raft.election_elapsed = 0;
+        if self.engine.raft.election_elapsed >= self.election_timer.timeout_ticks() && self.try_campaign() {
             self.election_timer.randomize_timeout();
-            // The engine refuses while a committed voter change is not yet applied; the next timeout retries.
-            let _ = self.engine.campaign();
         }
+        self.ignored_pre_vote = None;
         self.handle_role_change();
         self.reads.tick();
         self.tick_offer();
@@ -180,12 +181,11 @@ impl Consensus {
             }
             return;
         }
-        // An error only means that the engine ignored the message.
-        let _ = self.engine.step(message);
-        if kind == MessageType::MsgRequestPreVote
-            && self.engine.raft.msgs.last().is_some_and(|response| !response.reject)
-        {
-            self.election_timer.defer_to_candidate(self.engine.raft.election_elapsed);
+        if kind == MessageType::MsgRequestPreVote {
+            self.step_pre_vote(message);
+        } else {
+            // An error only means that the engine ignored the message.
+            let _ = self.engine.step(message);
         }
         self.handle_role_change();
     }
@@ -255,24 +255,6 @@ impl Consensus {
             self.flush_proposals();
             self.engine.transfer_leader(to.as_u64());
         }
-    }
-
-    /// Campaigns within a few ticks instead of a full election timeout. Call this when the connection to the leader
-    /// breaks, because the leader is then probably dead. A false alarm is harmless: a node that still hears from the
-    /// leader does not respond to a pre-vote.
-    pub fn hasten_election(&mut self) {
-        let old_leader = VoterId::from_u64(self.role_state.leader);
-        if self.role_state.role != StateRole::Follower || self.role_state.leader == 0 || !self.engine.raft.promotable()
-        {
-            return;
-        }
-        // Forgetting the leader lifts this node's own refusal to vote (Raft thesis 4.2.3). A vote already cast in this
-        // term stands.
-        self.engine.raft.become_follower(self.role_state.term, raft::INVALID_ID);
-        self.handle_role_change();
-        let me = self.me;
-        let rank = self.current_voters().voters.iter().filter(|id| **id < me && **id != old_leader).count();
-        self.election_timer.hasten(rank);
     }
 
     /// Returns the work that the caller has to do now. Call until the result is empty.

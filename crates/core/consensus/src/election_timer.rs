@@ -103,7 +103,7 @@ impl ElectionTimer {
     }
 
     /// Shortens the timeout because the leader is probably dead. `rank` is this node's position among the nodes that
-    /// may be doing the same. The first campaigns at once; the others give it time to win, because two simultaneous
+    /// may be doing the same. The others give the first one time to win, because two simultaneous
     /// candidates would cost a whole election timeout.
     pub(crate) fn hasten(&mut self, rank: usize) {
         self.hastened_ticks = self.max_ticks;

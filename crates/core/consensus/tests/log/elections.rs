@@ -72,6 +72,25 @@ fn hastened_election_takes_a_few_ticks() {
     assert!(slow <= 2, "{slow} of 100 elections took long");
 }
 
+#[test]
+fn closed_connection_elects_without_a_tick_whoever_notices_first() {
+    for seed in 0..20 {
+        let (mut cluster, first) = Cluster::with_leader(&[1, 2, 3], seed);
+        cluster.write_commands(1);
+        cluster.wait_until_all_applied();
+        cluster.crash(first);
+        let deliver = |cluster: &mut Cluster| (0..20).for_each(|_| cluster.advance(false));
+        deliver(&mut cluster);
+        let mut others: Vec<_> = cluster.nodes.keys().copied().filter(|id| *id != first).collect();
+        others.rotate_left(seed as usize % 2);
+        for id in others {
+            cluster.node(id).log().hasten_election();
+            deliver(&mut cluster);
+        }
+        assert!(cluster.leader().is_some(), "seed {seed}");
+    }
+}
+
 /// A node that returns from a partition does not depose a leader that the others can reach (Raft thesis 9.6).
 #[test]
 fn rejoining_node_does_not_depose_leader() {

@@ -241,10 +241,15 @@ impl Cluster {
     }
 
     pub(crate) fn step(&mut self) {
+        self.advance(true);
+    }
+
+    /// Delivers messages and completes writes. Without `ticks`, no timer runs.
+    pub(crate) fn advance(&mut self, ticks: bool) {
         self.now += 1;
         let ids: Vec<VoterId> = self.nodes.keys().copied().collect();
         for id in &ids {
-            if let Some(log) = &mut self.node(*id).log {
+            if ticks && let Some(log) = &mut self.node(*id).log {
                 log.tick();
             }
             self.process_ready(*id);
