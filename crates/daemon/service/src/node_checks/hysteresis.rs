@@ -6,16 +6,19 @@ pub(super) struct Hysteresis {
     passing: Option<bool>,
     /// Number of consecutive probes that disagree with `passing`.
     streak: u32,
+    /// Without an earlier result, one failure is enough too.
+    pub first_probe_decides: bool,
 }
 
 impl Hysteresis {
     pub fn new(rise: u32, fall: u32, passing: Option<bool>) -> Hysteresis {
-        Hysteresis { rise, fall, passing, streak: 0 }
+        Hysteresis { rise, fall, passing, streak: 0, first_probe_decides: false }
     }
 
     /// Counts a probe, and returns whether the check passes now. Without an earlier result, one success is enough.
     pub fn observe(&mut self, succeeded: bool) -> Option<bool> {
         let needed = match (self.passing, succeeded) {
+            (None, _) if self.first_probe_decides => 1,
             (Some(false), true) => self.rise,
             (Some(true) | None, false) => self.fall,
             _ => 1,
@@ -41,6 +44,12 @@ mod tests {
     #[test]
     fn result_changes_only_after_an_unbroken_streak() {
         assert_eq!(results("+--+---+-++"), "++++++----+");
+    }
+
+    #[test]
+    fn first_probe_can_decide_alone() {
+        let mut hysteresis = Hysteresis { first_probe_decides: true, ..Hysteresis::new(1, 3, None) };
+        assert_eq!([false, true, false].map(|it| hysteresis.observe(it)), [false, true, true].map(Some));
     }
 
     #[test]

@@ -85,8 +85,13 @@ fn restart_changed(api: &ClientApi, state: &State, running: &mut Vec<RunningChec
     for check in checks {
         // After an edit, a pause or a hand-over, the stored result stands until rise or fall overturns it.
         let passing = state.check_result(api.me(), &check.name).map(|result| result.failure.is_none());
+        let mut hysteresis = Hysteresis::new(check.rise, check.fall, passing);
+        // Such a group waits for the result of its best node, as it does under keepalived.
+        let mut groups = state.config().groups.values().filter(|group| group.takes_best_owner);
+        hysteresis.first_probe_decides = groups.any(|group| group.checks.iter().any(|it| it.name == check.name));
         let (sender, verdict) = watch::channel(None);
-        let task = tokio::spawn(run(check.clone(), api.settings.node_name.clone(), passing, sender, changed.clone()));
+        let task =
+            tokio::spawn(run(check.clone(), api.settings.node_name.clone(), hysteresis, sender, changed.clone()));
         running.push(RunningCheck { check, verdict, task });
     }
 }
@@ -94,11 +99,10 @@ fn restart_changed(api: &ClientApi, state: &State, running: &mut Vec<RunningChec
 async fn run(
     check: NodeCheck,
     node: String,
-    passing: Option<bool>,
+    mut hysteresis: Hysteresis,
     verdict: watch::Sender<Verdict>,
     changed: Arc<Notify>,
 ) {
-    let mut hysteresis = Hysteresis::new(check.rise, check.fall, passing);
     let mut ticks = interval(check.interval);
     ticks.set_missed_tick_behavior(MissedTickBehavior::Delay);
     loop {
