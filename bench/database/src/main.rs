@@ -31,6 +31,9 @@ struct Arguments {
     /// encryption.
     #[arg(long)]
     first_release: Option<PathBuf>,
+    /// Also measure this earlier program.
+    #[arg(long)]
+    baseline: Option<PathBuf>,
     /// Measure only Quorate.
     #[arg(long)]
     alone: bool,
@@ -45,6 +48,11 @@ async fn main() -> Result<(), load::Failure> {
     if let Some(founder) = &arguments.first_release {
         let folder = folder.path().join("clear");
         subjects.push(Box::new(quorate::Quorate::start_in_the_clear(founder, &arguments.quorate, &folder).await?));
+    }
+    if let Some(program) = &arguments.baseline {
+        let mut baseline = quorate::Quorate::start(program, &folder.path().join("baseline")).await?;
+        baseline.name = "baseline";
+        subjects.push(Box::new(baseline));
     }
     if !arguments.alone {
         subjects.push(Box::new(etcd::Etcd::start(&arguments.etcd, &folder.path().join("etcd")).await?));

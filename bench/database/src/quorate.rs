@@ -14,7 +14,7 @@ const KEY: &str = "Bench";
 const START_LIMIT: Duration = Duration::from_secs(30);
 
 pub struct Quorate {
-    name: &'static str,
+    pub name: &'static str,
     sockets: Vec<PathBuf>,
     dev: Child,
 }

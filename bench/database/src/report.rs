@@ -17,7 +17,7 @@ impl Results {
     /// Returns a Markdown table that includes the ratio of Quorate's median to each peer's.
     pub fn table(&self) -> String {
         let is_there = |peer: &&str| self.rows.values().any(|subjects| subjects.contains_key(*peer));
-        let peers: Vec<&str> = ["quorate-clear", "etcd"].into_iter().filter(is_there).collect();
+        let peers: Vec<&str> = ["quorate-clear", "baseline", "etcd"].into_iter().filter(is_there).collect();
         let mut text = String::from("| work | clients | quorate /s (lowest-highest) |");
         peers.iter().for_each(|peer| text.push_str(&format!(" {peer} /s | ratio |")));
         let _ = writeln!(text, "\n|---|---|---|{}", "---|---|".repeat(peers.len()));

@@ -1,5 +1,6 @@
 //! The server that clients reach at the role's address.
 
+use crate::fault::Fault;
 use crate::subject::{Failure, PORT, role};
 use lab::{Lab, Probe, Process};
 
@@ -25,8 +26,12 @@ impl Application {
         }
     }
 
-    pub fn probe(self, lab: &Lab) -> Result<Probe, Failure> {
+    pub fn probe(self, lab: &Lab, fault: Fault) -> Result<Probe, Failure> {
         Ok(match self {
+            // These gaps are about as short as the usual interval.
+            Application::Echo if matches!(fault, Fault::Move | Fault::ServiceKilled) => {
+                Probe::start_every(lab, &[role()], 1_000)?
+            }
             Application::Echo => Probe::start(lab, &[role()])?,
             Application::Haproxy => Probe::start_http(lab, role())?,
         })

@@ -18,7 +18,7 @@ use fault::Fault;
 use keepalived::Keepalived;
 use lab::Lab;
 use lab::quorate::Address;
-use many::{Applications, Dummies, Layout, Many};
+use many::{Applications, Dummies, Layout};
 use pacemaker::Pacemaker;
 use quorate::Quorate;
 use report::Results;
@@ -51,7 +51,7 @@ enum Name {
     QuorateTwo,
 }
 
-#[derive(Parser)]
+#[derive(Parser, Clone)]
 struct Arguments {
     /// Number of times to repeat each measurement; the median is reported.
     #[arg(long, default_value_t = 5)]
@@ -92,6 +92,9 @@ struct Arguments {
     results: PathBuf,
     #[arg(long, default_value = "../../target/release/quorate")]
     quorate: PathBuf,
+    /// Also measure this earlier program.
+    #[arg(long, conflicts_with_all = ["postgres", "pgbench"])]
+    baseline: Option<PathBuf>,
     /// Let the application add the address itself. For a binary without the IP Address resource type.
     #[arg(long)]
     no_address_resource: bool,
@@ -143,7 +146,16 @@ fn main() -> Result<(), Failure> {
     let mut results = Results::default();
     for name in all.iter().filter(|name| arguments.peers.is_empty() || arguments.peers.contains(name)) {
         if !arguments.haproxy || name.subject(&arguments).application() == Application::Haproxy {
-            measure(*name, &arguments, &mut results)?;
+            let title = name.to_possible_value().map_or_else(String::new, |value| value.get_name().to_owned());
+            measure(*name, &title, &arguments, &mut results)?;
+            if let Some(quorate) = arguments.baseline.clone().filter(|_| title.starts_with("quorate")) {
+                measure(
+                    *name,
+                    &title.replace("quorate", "baseline"),
+                    &Arguments { quorate, ..arguments.clone() },
+                    &mut results,
+                )?;
+            }
         }
     }
     print!("{}\n{}", results.table(), results.phases());
@@ -153,8 +165,7 @@ fn main() -> Result<(), Failure> {
     }
 }
 
-fn measure(name: Name, arguments: &Arguments, results: &mut Results) -> Result<(), Failure> {
-    let title = name.to_possible_value().map_or_else(String::new, |value| value.get_name().to_owned());
+fn measure(name: Name, title: &str, arguments: &Arguments, results: &mut Results) -> Result<(), Failure> {
     let all = Fault::value_variants().iter().filter(|fault| arguments.haproxy || **fault != Fault::ProxyKilled);
     let (mut lab, mut subject) = set_up(name, arguments)?;
     if let Some(minutes) = arguments.steady {
@@ -173,10 +184,10 @@ fn measure(name: Name, arguments: &Arguments, results: &mut Results) -> Result<(
                 }
                 match run::run(&lab, subject.as_mut(), fault, owner_leads) {
                     Ok(run) => {
-                        write_line(&arguments.results, &run.json(&title, fault, number))?;
+                        write_line(&arguments.results, &run.json(title, fault, number))?;
                         number += 1;
                         let settled = run.settled;
-                        results.add(&title, fault, run);
+                        results.add(title, fault, run);
                         if settled {
                             continue;
                         }
@@ -195,19 +206,20 @@ fn measure(name: Name, arguments: &Arguments, results: &mut Results) -> Result<(
 
 fn measure_many(arguments: &Arguments) -> Result<(), Failure> {
     let is_chosen = |name: Name| arguments.peers.is_empty() || arguments.peers.contains(&name);
-    let applications = |layout| -> Box<dyn Many> {
-        Box::new(Applications { binary: arguments.quorate.clone(), layout, cluster: None })
-    };
+    let programs = [("quorate", Some(&arguments.quorate)), ("baseline", arguments.baseline.as_ref())];
     for count in (0..arguments.runs).flat_map(|_| arguments.many.iter().copied()) {
-        if is_chosen(Name::Quorate) {
+        write_line(&arguments.results, &many::run_loop(count)?)?;
+        for (program, binary) in programs {
+            let Some(binary) = binary.filter(|_| is_chosen(Name::Quorate)) else { continue };
             for (layout, title) in [
-                (Layout::OnOneNode, "quorate, all on one node"),
-                (Layout::Spread, "quorate, spread over the nodes"),
-                (Layout::SpreadOneByOne, "quorate, spread, one command per group"),
-                (Layout::OneGroup, "quorate, one group"),
+                (Layout::OnOneNode, "all on one node"),
+                (Layout::Spread, "spread over the nodes"),
+                (Layout::SpreadOneByOne, "spread, one command per group"),
+                (Layout::OneGroup, "one group"),
             ] {
                 if arguments.layouts.is_empty() || arguments.layouts.contains(&layout) {
-                    write_line(&arguments.results, &many::run(applications(layout), title, count)?)?;
+                    let subject = Box::new(Applications::new(binary.clone(), layout));
+                    write_line(&arguments.results, &many::run(subject, &format!("{program}, {title}"), count)?)?;
                 }
             }
         }

@@ -9,7 +9,10 @@ use crate::subject::Failure;
 use lab::quorate::Cluster;
 use lab::{Lab, NODES, Node, monotonic_ns, wait};
 use serde_json::{Value as Json, json};
+use std::collections::HashMap;
 use std::path::PathBuf;
+use std::process::Command;
+use std::sync::Mutex;
 use std::time::Duration;
 
 /// Pacemaker takes more than six minutes for 1,000 resources.
@@ -36,10 +39,11 @@ pub trait Many {
 pub fn run(mut subject: Box<dyn Many>, title: &str, count: usize) -> Result<Json, Failure> {
     let lab = Lab::new()?;
     subject.make(&lab, count)?;
-    let subject = subject.as_ref();
+    let (subject, before_kb) = (subject.as_ref(), used_memory_kb()?);
     let begun = monotonic_ns();
     subject.bring_online(&lab, count)?;
     let (seen_ms, online_ms) = until_all_run(&lab, subject, count, begun).ok_or("they do not all come online")?;
+    let added_kb = used_memory_kb()?.saturating_sub(before_kb);
     let had = |name: &str| subject.running(lab.node(name));
     let victim = NODES.into_iter().max_by_key(|name| had(name)).unwrap_or("n1");
     let lost = had(victim);
@@ -52,10 +56,33 @@ pub fn run(mut subject: Box<dyn Many>, title: &str, count: usize) -> Result<Json
         "resources": count,
         "all_running_ms": seen_ms,
         "all_online_ms": online_ms,
+        "kb_each": added_kb / count,
         "lost_with_the_node": lost,
         "all_running_again_ms": seen_again_ms,
         "all_online_again_ms": again_ms,
     }))
+}
+
+/// Starts the same programs in a plain loop, which shows what the machine can do.
+pub fn run_loop(count: usize) -> Result<Json, Failure> {
+    let (before_kb, begun) = (used_memory_kb()?, monotonic_ns());
+    let start = |_| Command::new("sleep").args(APPLICATION.split(' ').skip(1)).spawn().ok();
+    let mut children: Vec<_> = (0..count).map_while(start).collect();
+    let (ms, after_kb) = ((monotonic_ns() - begun) / 1_000_000, used_memory_kb());
+    children.iter_mut().try_for_each(|child| child.kill().and_then(|()| child.wait()).map(drop))?;
+    if children.len() < count {
+        return Err(format!("only {} processes could be started", children.len()).into());
+    }
+    let kb_each = after_kb?.saturating_sub(before_kb) / count;
+    Ok(json!({ "subject": "loop", "resources": count, "all_running_ms": ms, "kb_each": kb_each }))
+}
+
+/// Returns the memory of the whole machine that is not a cache, including the kernel's.
+fn used_memory_kb() -> Result<usize, Failure> {
+    let text = std::fs::read_to_string("/proc/meminfo")?;
+    let fields = text.lines().filter_map(|line| line.strip_suffix(" kB")?.split_once(':'));
+    let used = fields.filter(|(name, _)| ["AnonPages", "PageTables", "KernelStack", "SUnreclaim"].contains(name));
+    Ok(used.map(|(_, kb)| kb.trim().parse::<usize>()).sum::<Result<_, _>>()?)
 }
 
 /// Returns the milliseconds until all resources are seen running on powered nodes, and until the cluster reports that
@@ -83,9 +110,11 @@ pub enum Layout {
 
 /// Quorate with Generic Application resources.
 pub struct Applications {
-    pub binary: PathBuf,
-    pub layout: Layout,
-    pub cluster: Option<Cluster>,
+    binary: PathBuf,
+    layout: Layout,
+    cluster: Option<Cluster>,
+    /// The directories in `/proc` of applications (true) and of their parents (false).
+    known: Mutex<HashMap<PathBuf, bool>>,
 }
 
 /// Command line of each application. No other process runs this program.
@@ -94,6 +123,10 @@ const GROUP: &str = "Many";
 const FILE: &str = "/run/many.yaml";
 
 impl Applications {
+    pub fn new(binary: PathBuf, layout: Layout) -> Applications {
+        Applications { binary, layout, cluster: None, known: Mutex::default() }
+    }
+
     fn cluster(&self) -> &Cluster {
         self.cluster.as_ref().expect("it was made")
     }
@@ -150,11 +183,21 @@ impl Many for Applications {
     }
 
     fn running(&self, node: &Node) -> usize {
-        // Read only the names: `Node::processes` would take a whole core away from the cluster.
+        // Reading every process each time would take a whole core away from the cluster.
         let Some(pid) = node.pid() else { return 0 };
         let Ok(entries) = std::fs::read_dir(format!("/proc/{pid}/root/proc")) else { return 0 };
-        let names = entries.filter_map(|entry| std::fs::read(entry.ok()?.path().join("comm")).ok());
-        names.filter(|name| name == b"sleep\n").count()
+        let mut known = self.known.lock().expect("no thread panics with it");
+        let is_application = |path: &PathBuf| {
+            if let Some(is_application) = known.get(path) {
+                return *is_application;
+            }
+            let stat = std::fs::read_to_string(path.join("stat")).unwrap_or_default();
+            let parent = stat.split_once(" (sleep) ").and_then(|(_, fields)| fields.split(' ').nth(1));
+            let Some(parent) = parent else { return false };
+            known.extend([(path.clone(), true), (path.with_file_name(parent), false)]);
+            true
+        };
+        entries.flatten().map(|entry| entry.path()).filter(is_application).count()
     }
 
     fn says_all_online(&self, lab: &Lab) -> bool {

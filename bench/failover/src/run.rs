@@ -36,7 +36,7 @@ pub struct Run {
 }
 
 pub fn run(lab: &Lab, subject: &mut dyn Subject, fault: Fault, owner_leads: bool) -> Result<Run, Failure> {
-    let probe = subject.application().probe(lab)?;
+    let probe = subject.application().probe(lab, fault)?;
     let owner = settle(lab, subject, &probe).ok_or("the role is not settled before the run")?;
     subject.arrange(lab, &owner, owner_leads)?;
     let owner = settle(lab, subject, &probe).ok_or("the role is not settled before the run")?;
@@ -46,7 +46,7 @@ pub fn run(lab: &Lab, subject: &mut dyn Subject, fault: Fault, owner_leads: bool
     }
     // Restart the probe, so that the long settling is not part of the measurement.
     drop(probe);
-    let probe = subject.application().probe(lab)?;
+    let probe = subject.application().probe(lab, fault)?;
     let pings = Probe::start_pings(lab, &[role_address()], PING_US)?;
     // The new clients must first learn where the role is.
     let again = || steady(lab, subject, &probe).filter(|now| *now == owner);
