@@ -95,8 +95,11 @@ pub(super) fn plan(me: VoterId, nodes: &Electorate, status: &Status, leaving: Op
 fn second(me: VoterId, nodes: &Electorate, status: &Status, staying: &[VoterId]) -> Option<VoterId> {
     let holder = second_vote(status).map(|(_, of)| of);
     let up = nodes.nodes.iter().filter(|elector| elector.is_active && staying.contains(&elector.voter));
+    // A leader cannot use another node's second vote, so with a voter down it could lose its majority.
+    let all_are_up = nodes.nodes.iter().all(|it| it.is_active || !status.voters.voters.contains(&it.voter));
     let rank = |&&Elector { voter, groups, .. }: &&Elector| {
-        (Some(voter.node) == nodes.lowest_priority, Reverse(groups), Some(voter) != holder, voter != me, voter)
+        let preference = (Some(voter.node) == nodes.lowest_priority, Reverse(groups));
+        (all_are_up.then_some(preference), Some(voter) != holder, voter != me, voter)
     };
     let best = up.min_by_key(rank).map(|elector| elector.voter);
     best.filter(|_| nodes.is_dynamic).map(VoterId::second)

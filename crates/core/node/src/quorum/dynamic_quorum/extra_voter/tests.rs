@@ -128,6 +128,13 @@ fn second_vote_follows_the_groups() {
     assert!(fixture.settle(&pair).is_empty(), "the administrator's choice stands");
 }
 
+#[test]
+fn leader_keeps_the_second_vote_until_a_lost_node_has_none() {
+    let mut nodes = electorate(3, &[3], false);
+    nodes.nodes[1].groups = 1;
+    assert_eq!(Fixture::new(1, &[1, 2, 3]).settle(&nodes), ["1 2 3 +1", "1 2 +1", "1 2", "1 2 +2"]);
+}
+
 /// Nodes fail and return in every order. Whenever the leader has a majority, it has one after each of its changes.
 #[test]
 fn no_change_of_voters_loses_the_majority() {
