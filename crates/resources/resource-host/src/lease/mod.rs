@@ -196,6 +196,16 @@ impl Lease {
         !self.given_up.get() && !*self.expiry.borrow() && self.until().is_some_and(|until| boot_now() < until)
     }
 
+    /// Like [`Lease::is_held`], for work that runs in [`Lease::suspend_while_expired`]. If a pause has begun within the
+    /// current poll, the work is suspended here instead of failing.
+    pub(crate) async fn is_held_after_pause(&self) -> bool {
+        if !self.is_held() {
+            tokio::task::yield_now().await;
+            return self.is_held();
+        }
+        true
+    }
+
     /// Shortens the lease to an earlier expiry (leases 17).
     pub(crate) fn cut(&self, until: BootTime) -> io::Result<()> {
         self.renewals.cut(until)
@@ -313,6 +323,18 @@ mod tests {
         let mut hangup = [PollFd::new(lease.renewals.pipe(), PollFlags::HUP)];
         retry_on_intr(|| poll(&mut hangup, None)).unwrap();
         assert!(!lease.renewals.drain().unwrap(), "the pipe has ended");
+    }
+
+    #[tokio::test(flavor = "current_thread")]
+    async fn expiry_within_a_poll_suspends_the_work() {
+        let (lease, sender) = lease();
+        renew(&sender, boot_now().plus_ms(60_000));
+        let work = lease.suspend_while_expired(async {
+            lease.expiry.send_replace(true);
+            lease.is_held_after_pause().await
+        });
+        let thaw = async { lease.expiry.send_replace(false) };
+        assert_eq!(tokio::join!(biased; work, thaw), (true, true));
     }
 
     #[tokio::test(flavor = "current_thread")]

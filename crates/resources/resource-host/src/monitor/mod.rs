@@ -287,7 +287,7 @@ impl Monitor {
         }
         // Leases 7, C6: a migrated resource resumes without a new process, so check the lease here.
         if self.context.start.continues
-            && let Err(failure) = self.processes.require_lease()
+            && let Err(failure) = self.processes.require_lease().await
         {
             return Outcome::Failed(failure);
         }

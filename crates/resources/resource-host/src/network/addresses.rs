@@ -160,7 +160,7 @@ impl AttemptAddresses {
 
     async fn add(&self, request: AddressSpec) -> Result<Box<dyn ServedAddress>, Failure> {
         let ip = request.address;
-        if !self.host.lease.is_held() {
+        if !self.host.lease.is_held_after_pause().await {
             return Err(no_lease());
         }
         if !self.host.held.borrow_mut().insert(ip) {

@@ -162,8 +162,12 @@ impl AttemptProcesses {
         &self.spawner.lease
     }
 
-    pub(crate) fn require_lease(&self) -> Result<(), Failure> {
-        if self.policy == SpawnPolicy::Always || self.spawner.lease.is_held() { Ok(()) } else { Err(no_lease()) }
+    pub(crate) async fn require_lease(&self) -> Result<(), Failure> {
+        if self.policy == SpawnPolicy::Always || self.spawner.lease.is_held_after_pause().await {
+            Ok(())
+        } else {
+            Err(no_lease())
+        }
     }
 
     async fn start(
@@ -175,7 +179,7 @@ impl AttemptProcesses {
             Some(priority) => Some(self.spawner.queue.acquire(priority).await),
             None => None,
         };
-        self.require_lease()?;
+        self.require_lease().await?;
         self.ensure_cgroup()?;
         let job = self.encode_job(&command)?;
         // Free this now, so that the next check of a batch reuses the memory while it is still in the CPU cache.
@@ -197,7 +201,7 @@ impl AttemptProcesses {
             yield_now().await;
         }
         // Leases 7, C6: check the lease as late as possible.
-        self.require_lease()?;
+        self.require_lease().await?;
         process.subreaper.send_all(&job, &[]).await.map_err(spawn_failure)?;
         drop(job);
         let read_from = read_delay.map(|read_delay| read_delay.until(self.spawner.starting_checks.count()));

@@ -136,7 +136,7 @@ impl HostServices {
         let known = recorded.and_then(|()| self.children.register_service(held));
         known.map_err(|error| not_permitted("the cluster would be unable to stop it", &error))?;
         // Leases 7, C6: check the lease as late as possible.
-        if self.lease.is_held() { Ok(()) } else { Err(no_lease()) }
+        if self.lease.is_held_after_pause().await { Ok(()) } else { Err(no_lease()) }
     }
 
     fn unregister(&self, held: &HeldService) {

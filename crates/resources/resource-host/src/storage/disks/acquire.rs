@@ -107,7 +107,7 @@ impl AttemptDisks {
         let claimant = spec.reservation.map(|it| Claimant { key: key(context), from_others: it.from_others });
         let acquired: Acquired = loop {
             // Leases 7, C6: the child process checks the lease again, as late as possible.
-            let until = self.lease.until().filter(|_| self.lease.is_held());
+            let until = self.lease.is_held_after_pause().await.then(|| self.lease.until()).flatten();
             let until_ns = until.ok_or_else(|| DiskError::new(DiskErrorKind::NoLease, ""))?.0;
             let request = Acquisition { disk: disk.name.clone(), paths: paths.clone(), claimant, until_ns, is_in_use };
             match run(context, DiskOperation::Acquire(request)).await {
