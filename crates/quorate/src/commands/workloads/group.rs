@@ -16,6 +16,8 @@ use client::{Command, Object, PropertyChange, PropertyScope, Reply};
 use model::flags::{MoveFlags, OfflineGroupFlags, OfflineResourceFlags, OnlineGroupFlags};
 use model::{NodeId, Refusal, ResourceState, Value, Version, Win32Code};
 use proto::command::types::ResourceCommand;
+use std::collections::BTreeSet;
+use tokio::task::JoinSet;
 
 /// CLUSGRP_STATUS_WAITING_IN_QUEUE_FOR_MOVE.
 pub(crate) const WAITING_IN_QUEUE_FOR_MOVE: u64 = 0x4;
@@ -209,16 +211,27 @@ pub(crate) async fn run_operation(
 
 /// Aborts resources that are still starting, so that a hung start cannot keep the group from going offline.
 async fn cancel_starts(session: &Session<'_>, group: &str) -> Result<(), Failure> {
-    let starting = |resource: &client::ResourceView| resource.state() == ResourceState::OnlinePending;
-    let resources = session.client.resources_of(group).await?;
-    for resource in resources.into_iter().filter(starting) {
-        let flags = OfflineResourceFlags::FORCE_WITH_TERMINATION;
-        if session.client.offline_resource_with(&resource.id, flags).await? == Reply::Pending {
-            let is_settled = |now: &client::ResourceView| !now.state().is_pending();
-            session.client.wait_for_resource(&resource.id, is_settled, session.global.timeout).await?;
+    let mut cancelled = BTreeSet::new();
+    loop {
+        let resources = session.client.resources_of(group).await?.into_iter();
+        let starting = resources.filter(|it| it.state() == ResourceState::OnlinePending && !cancelled.contains(&it.id));
+        let requests = starting.take(group_online::batch_len(session)).map(|resource| {
+            let (client, flags) = (session.client.clone(), OfflineResourceFlags::FORCE_WITH_TERMINATION);
+            async move { client.offline_resource_with(&resource.id, flags).await.map(|reply| (resource.id, reply)) }
+        });
+        let results = requests.collect::<JoinSet<_>>().join_all().await;
+        // A dependent may be refused while it stops with its provider, so a refusal counts only without any progress.
+        if results.iter().all(Result::is_err) {
+            return Ok(results.into_iter().try_for_each(|result| result.map(drop))?);
+        }
+        for (id, reply) in results.into_iter().flatten() {
+            if reply == Reply::Pending {
+                let is_settled = |now: &client::ResourceView| !now.state().is_pending();
+                session.client.wait_for_resource(&id, is_settled, session.global.timeout).await?;
+            }
+            cancelled.insert(id);
         }
     }
-    Ok(())
 }
 
 async fn maintenance(session: &Session<'_>, group: &str, on: bool) -> Result<Outcome, Failure> {

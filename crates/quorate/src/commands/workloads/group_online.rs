@@ -57,6 +57,11 @@ async fn resolve(session: &Session<'_>, names: &[String]) -> Result<Vec<client::
     Ok(groups)
 }
 
+/// A plan depends on the order of the requests, and only the first one checks that it still holds.
+pub(super) fn batch_len(session: &Session<'_>) -> usize {
+    if session.global.plan || session.global.only_at.is_some() { 1 } else { BATCH_LEN }
+}
+
 /// Sends the requests, and returns the IDs of the groups that are pending. Stops after the first batch with a refusal.
 async fn request(
     session: &Session<'_>,
@@ -65,9 +70,7 @@ async fn request(
     flags: OnlineGroupFlags,
 ) -> Result<BTreeSet<String>, Failure> {
     let mut pending = BTreeSet::new();
-    // A plan depends on the order of the requests, and only the first one checks that it still holds.
-    let is_planned = session.global.plan || session.global.only_at.is_some();
-    for batch in groups.chunks(if is_planned { 1 } else { BATCH_LEN }) {
+    for batch in groups.chunks(batch_len(session)) {
         let requests = batch.iter().map(|group| {
             let (client, id, node) = (session.client.clone(), group.id.clone(), node.clone());
             async move { (client.online_group_with(&id, node.as_deref(), flags).await, id) }
