@@ -29,6 +29,10 @@ pub(crate) fn plan_page(page: &Page, view: &PlanView) -> String {
     for group in view.groups.iter().filter(|group| group.because.is_some()) {
         text.push_str(&format!("\n{}\n", printable(&explain_not_running(group))));
     }
+    // A move or drain that would be given up has its reason only in an event.
+    for event in view.events.iter().filter(|event| view.groups.is_empty() && event.level != "Information") {
+        text.push_str(&format!("Expected event: {}\n", printable(&event.text)));
+    }
     text.push_str(&match (view.at_rest, view.duration_ms) {
         _ if view.quorum_lost || view.groups.is_empty() => String::new(),
         (false, _) => "\nThe cluster would not settle on its own.\n".to_owned(),
