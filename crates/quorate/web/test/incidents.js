@@ -103,6 +103,10 @@ async function lossOfQuorum() {
     /** @type {{ name: string, pid: number }[]} */
     const nodes = quorate('node', 'list');
     const others = nodes.filter(node => node.name !== served.node);
+    // Two nodes are left, and the one with the second vote would keep its quorum.
+    quorate('cluster', 'set', `LowerQuorumPriorityNodeId=${quorate('node', 'show', served.node).id}`);
+    const hasNoVote = (/** @type {{ name: string, value: unknown }} */ it) => it.name === 'DynamicWeight' && !it.value;
+    await until('the other node decides', () => quorate('node', 'properties', served.node).some(hasNoVote));
     const banner = page.getByText(`${served.node} has no quorum.`);
     for (const { pid } of others) process.kill(pid, 'SIGSTOP');
     await banner.waitFor();
