@@ -144,6 +144,7 @@ fn locked_group_cannot_be_moved() {
 
 #[test]
 fn paused_node_accepts_no_group() {
+    let _lock = crate::objects::nodes::lock_n3();
     // SAFETY: names are NUL-terminated.
     unsafe {
         let group = group("Not For The Paused");

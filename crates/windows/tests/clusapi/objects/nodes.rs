@@ -104,8 +104,8 @@ fn is_online_on(group: HGROUP, node: &str) -> Option<()> {
     (owner(group) == node && group_state(group) == ClusterGroupOnline).then_some(())
 }
 
-/// Serializes the tests in this file that pause n3.
-fn lock_n3() -> std::sync::MutexGuard<'static, ()> {
+/// Serializes the tests that pause n3.
+pub(crate) fn lock_n3() -> std::sync::MutexGuard<'static, ()> {
     static LOCK: std::sync::Mutex<()> = std::sync::Mutex::new(());
     LOCK.lock().unwrap_or_else(std::sync::PoisonError::into_inner)
 }
