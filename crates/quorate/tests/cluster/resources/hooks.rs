@@ -52,14 +52,14 @@ fn cause_tells_a_drain_from_a_failure() {
     let services = bootstrap(dir.path(), 3);
     let sh = Shell(&services);
     sh.ok(r#"app Proxy 'exec sleep 1000'; quorate group set Proxy Copies=all; quorate group online Proxy
-        app Web 'exec sleep 1000'; quorate group depend Web Proxy; quorate resource set Web RestartThreshold=0
+        app Web 'exec sleep 1000'; quorate group depend Web Proxy; quorate resource set Web-app RestartThreshold=0
         hook="echo \$QUORATE_ROLE:\$QUORATE_CAUSE >$PWD/hook-\$QUORATE_NODE"
         quorate group set Web OnActiveCommand="$hook" OnStandbyCommand="$hook"
         quorate group online Web --node n1"#);
     sh.eventually("grep active hook-n1");
     sh.ok("quorate node drain n1 --target n2");
     sh.eventually("grep standby:moved hook-n1 && grep active hook-n2");
-    sh.ok("quorate resource fail Web");
+    sh.ok("quorate resource fail Web-app");
     sh.eventually("grep standby:fault hook-n2");
 }
 
