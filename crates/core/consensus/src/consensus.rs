@@ -184,25 +184,10 @@ impl Consensus {
         if kind == MessageType::MsgRequestPreVote {
             self.step_pre_vote(message);
         } else {
-            let sent = self.engine.raft.msgs.len();
-            let needs_no_response = kind == MessageType::MsgAppend && self.only_commits(&message);
             // An error only means that the engine ignored the message.
             let _ = self.engine.step(message);
-            if needs_no_response {
-                self.engine.raft.msgs.truncate(sent);
-            }
         }
         self.handle_role_change();
-    }
-
-    /// Returns whether an append only commits entries that this node has got from the same leader, and acknowledges
-    /// anyway. If that acknowledgement was lost, the leader's next append commits nothing new, and gets a response.
-    fn only_commits(&self, append: &eraftpb::Message) -> bool {
-        let (log, term) = (&self.engine.raft.raft_log, self.role_state.term);
-        append.entries.is_empty()
-            && (append.from, append.term, append.log_term) == (self.role_state.leader, term, term)
-            && log.match_term(append.index, term)
-            && append.commit.min(append.index) > log.committed
     }
 
     /// Appends to the log if this node is the leader. Accepted does not mean committed: the entry may still be lost
