@@ -18,6 +18,9 @@ pub const VOLUME: &str = "volume";
 /// The present name of that logical volume, for resource hosts that do not know this record.
 pub const VOLUME_NAME: &str = "name";
 
+/// An item in the record of a domain: the cluster may have lost later changes, in a rebuild or a forced quorum.
+pub const STALE: &str = "stale";
+
 /// Returns the key for the UUID of a logical volume that a mount point names.
 pub fn named_volume(name: &str) -> String {
     format!("{VOLUME}:{name}")

@@ -5,8 +5,13 @@ use crate::{Error, Programs};
 use model::shell_word;
 use std::time::Duration;
 
+/// A block device has no place for a mark.
+pub fn can_be_marked(image: &str) -> bool {
+    image.starts_with('/') && !image.starts_with("/dev/")
+}
+
 fn link_of(image: &str) -> Option<String> {
-    (image.starts_with('/') && !image.starts_with("/dev/")).then(|| format!("{image}.replaced-by"))
+    can_be_marked(image).then(|| format!("{image}.replaced-by"))
 }
 
 pub async fn mark(programs: &impl Programs, old: &str, new: &str, timeout: Duration) -> Result<(), Error> {
@@ -22,8 +27,10 @@ pub async fn mark(programs: &impl Programs, old: &str, new: &str, timeout: Durat
 /// Refuses an image that has a successor.
 pub async fn check(programs: &impl Programs, image: &str, timeout: Duration) -> Result<(), Error> {
     let Some(link) = link_of(image) else { return Ok(()) };
-    // The two paths may be names of one file.
-    let script = r#"if [ -e "$1" ] && ! [ "$0" -ef "$1" ]; then readlink "$1"; fi"#;
+    // The two paths may be names of one file. A device that this node lacks has not been deleted.
+    let script = r#"[ -L "$1" ] && ! [ "$0" -ef "$1" ] || exit 0
+        new=$(readlink "$1") || exit
+        if [ -e "$1" ] || [ "${new#/dev/}" != "$new" ]; then printf %s "$new"; fi"#;
     match programs.run("sh", &["-c", script, image, &link], timeout).await?.trim() {
         "" => Ok(()),
         new => Err(Error::Unusable(format!(

@@ -8,7 +8,7 @@ use libvirt::status::{self, PendingOpen, Status};
 use libvirt::{ChildProcesses, Definition, ImageRecord, Partition, replaced_images, snapshots};
 use model::{Attempt, ResourceId, ResourceState, Value, shell_word};
 use resource_schema::Start;
-use resource_schema::storage_in_use::STORAGE_IN_USE;
+use resource_schema::storage_in_use::{STALE, STORAGE_IN_USE};
 use resource_schema::types::libvirt_domain::{DOMAIN_XML, LIBVIRT_DOMAIN, SNAPSHOTS};
 use std::collections::BTreeMap;
 use std::collections::btree_map::Entry;
@@ -83,6 +83,12 @@ fn stored_definition(state: &State, id: ResourceId) -> Option<Definition> {
     Definition::parse(&state.private_sz(id, DOMAIN_XML)?).ok()
 }
 
+/// Returns the recorded images, and whether the cluster may have lost later ones.
+fn parse_record(items: &[String]) -> (ImageRecord, bool) {
+    let (stale, images): (Vec<String>, Vec<String>) = items.iter().cloned().partition(|item| item == STALE);
+    (ImageRecord::parse(&images), !stale.is_empty())
+}
+
 impl Domain {
     fn read_files(&self, is_online: bool) -> Files {
         // When a domain ends, libvirt deletes its status before its snapshots.
@@ -97,12 +103,13 @@ impl Domain {
         let files = self.read_files(state.resource_runtime(id).is_some_and(|it| it.state == ResourceState::Online));
         let is_new = self.recorded.as_ref() != Some(&files);
         let Some(stored) = is_new.then(|| stored_definition(state, id)).flatten() else { return true };
-        let before = ImageRecord::parse(state.storage_in_use(id));
+        let (before, mut is_stale) = parse_record(state.storage_in_use(id));
         let (mut record, mut lists, may_run) = (before.clone(), Vec::new(), state.may_run_on(id, api.me()));
         let stable_path = |path: &str| Machine::default().stable_path(path);
         let partition = Some(Partition::new(id, api.incarnation, attempt));
         match files.status.as_ref().map(|text| Status::parse(text)) {
             Ok(Ok(live)) if live.definition.partition() == partition => {
+                is_stale = false;
                 let listed = files.snapshots.as_ref().and_then(|texts| snapshots_to_store(&stored, texts));
                 lists.extend(listed.filter(|it| it != state.recorded_list(id, SNAPSHOTS)).map(|it| (SNAPSHOTS, it)));
                 // A snapshot switches all its disks at once, and is listed after that.
@@ -121,7 +128,8 @@ impl Domain {
             _ if record == ImageRecord::default() => _ = record.follow(&stored, &stored, stable_path),
             _ => {}
         }
-        lists.push((STORAGE_IN_USE.name, record.to_items()));
+        lists
+            .push((STORAGE_IN_USE.name, record.to_items().into_iter().chain(is_stale.then(|| STALE.into())).collect()));
         let is_stored = timeout(STEP_TIMEOUT, store(api, id, attempt, &lists)).await == Ok(true);
         self.recorded = is_stored.then_some(files);
         is_stored || !may_run
@@ -152,18 +160,26 @@ pub(crate) fn use_current_images(start: &mut Start) -> Option<String> {
     if start.type_name != LIBVIRT_DOMAIN {
         return None;
     }
-    let record = ImageRecord::parse(start.list(STORAGE_IN_USE.name));
+    let (record, is_stale) = parse_record(start.list(STORAGE_IN_USE.name));
     let (_, xml) = start.properties.iter_mut().find(|(name, _)| name == DOMAIN_XML)?;
     // The host reports XML that cannot be read.
-    match Definition::parse(xml.texts().first()?).ok()?.with_images(&record) {
-        Ok(current) => *xml = Value::Sz(current.xml().into()),
+    let current = match Definition::parse(xml.texts().first()?).ok()?.with_images(&record) {
+        Ok(current) => current,
         Err(error) => return Some(error.to_string()),
-    }
+    };
+    *xml = Value::Sz(current.xml().into());
+    let cause = if record.is_changing {
+        "it has ended during a snapshot or block job"
+    } else if is_stale && !current.written_disks().iter().all(|image| replaced_images::can_be_marked(image)) {
+        "the cluster was rebuilt or its quorum was forced"
+    } else {
+        return None;
+    };
     let name = shell_word(&start.resource_name);
-    (record.is_changing && !start.continues).then(|| {
+    (!start.continues).then(|| {
         format!(
-            "it has ended during a snapshot or block job, so its current images are not known; check those in `quorate \
-             domain show {name}`, and confirm them with `quorate domain set {name} FILE --reset-images`"
+            "{cause}, so its current images are not known; check those in `quorate domain show {name}`, and confirm \
+             them with `quorate domain set {name} FILE --reset-images`"
         )
     })
 }

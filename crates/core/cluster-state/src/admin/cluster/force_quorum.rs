@@ -8,7 +8,9 @@ use crate::outcome::Level;
 use crate::state::State;
 use api::keys::{self, Object};
 use bytes::Bytes;
-use model::{Guid, NodeId, Refused, Value, Version, WallTime, message};
+use model::{Feature, Guid, NodeId, Refused, Value, Version, WallTime, message};
+use resource_schema::storage_in_use::{STALE, STORAGE_IN_USE};
+use resource_schema::types::libvirt_domain::LIBVIRT_DOMAIN;
 
 const RULE: &str = "policies 14";
 
@@ -77,10 +79,23 @@ impl Apply<'_> {
         self.commit(draft);
         self.raise_epochs();
         self.distrust_replication_records(forced.node);
+        self.mark_image_records_stale();
         let node = self.state.config.node(forced.node).name.clone();
         let text = message!(QuorumWasForced { node });
         self.record(Level::Warning, self.state.subject(&root), RULE, text, Vec::new());
         Ok(())
+    }
+
+    fn mark_image_records_stale(&mut self) {
+        if !self.state.supports(Feature::StorageInUse) {
+            return;
+        }
+        let domains = self.state.config.resources.values().filter(|it| it.type_name == LIBVIRT_DOMAIN);
+        for id in Vec::from_iter(domains.map(|it| it.id)) {
+            let images = self.state.storage_in_use(id).iter().filter(|item| *item != STALE).cloned();
+            let record = Value::MultiSz(images.chain([STALE.to_owned()]).collect());
+            self.write_read_only_properties(id, &[(STORAGE_IN_USE.name.into(), record)]);
+        }
     }
 
     /// Clears forced quorum once a majority of the nodes is active again.
