@@ -2,7 +2,7 @@
 
 use super::text::{format_duration, printable};
 use super::{Cell, Column, Page, changed_objects, lines, or_dash, table};
-use crate::view::{LossView, PlanView, PlannedGroupView};
+use crate::view::{EventView, LossView, PlanView, PlannedGroupView};
 
 pub(crate) fn plan_page(page: &Page, view: &PlanView) -> String {
     let mut text = changed_objects(&view.changes) + &lines(&view.notes, "");
@@ -30,7 +30,12 @@ pub(crate) fn plan_page(page: &Page, view: &PlanView) -> String {
         text.push_str(&format!("\n{}\n", printable(&explain_not_running(group))));
     }
     // A move or drain that would be given up has its reason only in an event.
-    for event in view.events.iter().filter(|event| view.groups.is_empty() && event.level != "Information") {
+    let lacks_row = |event: &EventView| {
+        view.groups.is_empty()
+            || event.subject_kind == Some("group")
+                && view.groups.iter().all(|it| event.subject_name.as_ref() != Some(&it.name))
+    };
+    for event in view.events.iter().filter(|event| event.level != "Information" && lacks_row(event)) {
         text.push_str(&format!("Expected event: {}\n", printable(&event.text)));
     }
     text.push_str(&match (view.at_rest, view.duration_ms) {
