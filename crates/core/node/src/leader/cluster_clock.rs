@@ -13,7 +13,7 @@ const PROGRESS_PARTS: u64 = 8;
 /// Returns whether the time has to be logged: at the deadline `due`, and now and then before it, because a new leader
 /// continues from the time that was `logged` last.
 pub(crate) fn needs_tick(logged: ClusterTime, now: ClusterTime, due: ClusterTime) -> bool {
-    let (unlogged_ms, remaining_ms) = (now.0.saturating_sub(logged.0), due.0.saturating_sub(now.0));
+    let (unlogged_ms, remaining_ms) = (now.since_ms(logged), due.since_ms(now));
     remaining_ms == 0
         || remaining_ms >= PROGRESS_MS_MIN && unlogged_ms >= PROGRESS_MS_MIN.max(remaining_ms / PROGRESS_PARTS)
 }
