@@ -26,6 +26,7 @@ use std::cell::OnceCell;
 use std::collections::BTreeMap;
 use std::path::PathBuf;
 use std::rc::Rc;
+use std::sync::LazyLock;
 use std::time::Duration;
 use value_error::ValueError;
 
@@ -48,11 +49,22 @@ const STYLES: Styles = Styles::styled()
     .literal(AnsiColor::Cyan.on_default().bold())
     .placeholder(AnsiColor::Cyan.on_default());
 
+/// One line that begins with the version, which scripts take as its second word.
+static LONG_VERSION: LazyLock<String> = LazyLock::new(|| {
+    format!(
+        "{} (commit {}, functional {})",
+        model::PRODUCT_VERSION,
+        env!("QUORATE_BUILD_COMMIT"),
+        model::level::SUPPORTED_VERSIONS
+    )
+});
+
 /// Failover clustering for Linux
 #[derive(Parser, Debug)]
 #[command(
     name = "quorate",
     version,
+    long_version = LONG_VERSION.as_str(),
     max_term_width = HELP_COLUMNS,
     after_help = EXAMPLES,
     styles = STYLES,

@@ -386,7 +386,7 @@ impl ClientApi {
             resource_host_pid: self.host_pid.get(),
             listen_addresses,
             warnings: warnings(settings, state),
-            version: env!("CARGO_PKG_VERSION").into(),
+            version: model::PRODUCT_VERSION.into(),
             hand_overs: self.hand_overs,
             handing_over: published.handing_over,
             uptime_ms: boot_time().since_ns(self.started) / 1_000_000,

@@ -251,7 +251,7 @@ fn resume(start: &StartOptions, settings: Settings, mut inherited: Inherited) ->
     let log = log.with_mark(log_loss::second_mark(&start.settings)?);
     let opened = OpenedService::load(context, listeners, log, locked_at, EarlierHost::Inherited(inherited.host()?))?;
     let before = inherited.predecessor_version();
-    tracing::info!(before, now = env!("CARGO_PKG_VERSION"), "took over from the previous program");
+    tracing::info!(before, now = model::PRODUCT_VERSION, "took over from the previous program");
     Ok(opened)
 }
 
@@ -472,7 +472,7 @@ impl ServiceContext {
             me: self.me,
             incarnation: self.identity.incarnation,
             release_key: self.identity.release_key.clone(),
-            version: env!("CARGO_PKG_VERSION").into(),
+            version: model::PRODUCT_VERSION.into(),
             versions: model::level::SUPPORTED_VERSIONS,
             pid: std::process::id(),
             ignore_persistent_state: self.ignore_persistent_state,

@@ -63,7 +63,7 @@ fn directory_size(directory: &Path) -> u64 {
 pub fn write(text: &mut TextEncoder, node: &NodeMetrics, published: &PublishedState) {
     let (state, status) = (&published.state, &published.status);
     let seconds = |ms: u64| ms as f64 / 1_000.0;
-    text.add(&of::INFO, |samples| samples.add(&[&node.cluster, &node.name, env!("CARGO_PKG_VERSION")], 1));
+    text.add(&of::INFO, |samples| samples.add(&[&node.cluster, &node.name, model::PRODUCT_VERSION], 1));
     text.add_one(&of::UPTIME, seconds(node.uptime_ms));
     text.add_one(&of::MEMBER, u8::from(node.member));
     text.add_one(&of::QUORUM, u8::from(status.leader.is_some()));

@@ -45,7 +45,7 @@ fn client(is_plain: bool) -> Result<Client, PostError> {
     // The process may have installed a provider already.
     #[allow(deprecated, reason = "the other one needs more tools to build")]
     drop(rustls::crypto::ring::default_provider().install_default());
-    let agent = concat!("quorate/", env!("CARGO_PKG_VERSION"));
+    let agent = &format!("quorate/{}", model::PRODUCT_VERSION);
     let builder = || Client::builder().timeout(TIMEOUT).redirect(Policy::none()).user_agent(agent);
     // Use the CA certificates if there are any, even for plain URLs: a proxy may need them.
     let client =

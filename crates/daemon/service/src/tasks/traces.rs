@@ -68,7 +68,7 @@ fn percent_decode(text: &str) -> String {
 }
 
 fn request(state: &State, node: &str, spans: Vec<Json>) -> Json {
-    let version = env!("CARGO_PKG_VERSION");
+    let version = model::PRODUCT_VERSION;
     let cluster = &state.config().cluster.name;
     let names = [
         ("service.name", "quorate"),

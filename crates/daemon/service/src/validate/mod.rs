@@ -150,6 +150,6 @@ fn facts() -> MachineFacts {
     MachineFacts {
         wall_ms: wall_time().0,
         zone_offset_s: system_zone_offset_s(),
-        version: env!("CARGO_PKG_VERSION").into(),
+        version: model::PRODUCT_VERSION.into(),
     }
 }

@@ -42,7 +42,7 @@ pub(super) fn document() -> Json {
     let bearer = json!({ "type": "http", "scheme": "bearer", "description": "From `quorate access token NAME RIGHTS --bearer`" });
     let mut document = json!({
         "openapi": "3.1.0",
-        "info": { "title": "Quorate", "version": env!("CARGO_PKG_VERSION"), "description": description },
+        "info": { "title": "Quorate", "version": model::PRODUCT_VERSION, "description": description },
         "servers": [{ "url": BASE_PATH }],
         "security": [{ "bearer": [] }],
         "components": { "securitySchemes": { "bearer": bearer }, "parameters": shared, "responses": { "Error": error } },

@@ -97,7 +97,7 @@ fn cluster_information_includes_the_version() {
             CLUSTERVERSIONINFO { dwVersionInfoSize: size_of::<CLUSTERVERSIONINFO>() as u32, ..Default::default() };
         let mut length = 0;
         assert_eq!(GetClusterInformation(cluster, PWSTR::null(), &mut length, Some(&raw mut info)), 0);
-        assert_eq!(info.CSDVersion.to_string(), env!("CARGO_PKG_VERSION"));
+        assert_eq!(info.CSDVersion.to_string(), model::PRODUCT_VERSION);
         assert_eq!(info.VendorId.to_string(), "Quorate");
         assert!(info.dwClusterHighestVersion > 0 && info.dwClusterHighestVersion == info.dwClusterLowestVersion);
         assert_eq!((info.MajorVersion, info.dwClusterHighestVersion >> 16), (10, 12));

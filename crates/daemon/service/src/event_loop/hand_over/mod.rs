@@ -223,7 +223,7 @@ impl EventLoop {
                 protocol: self.host.protocol(),
             }),
             descriptors: kinds.iter().map(|kind| i32::from(*kind)).collect(),
-            version: env!("CARGO_PKG_VERSION").into(),
+            version: model::PRODUCT_VERSION.into(),
         }
     }
 }

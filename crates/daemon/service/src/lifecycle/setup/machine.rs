@@ -101,7 +101,7 @@ impl UnconfiguredMachine {
             .verifier()
             .challenge(Instant::now())
             .map_err(|error| io_refusal("A nonce cannot be generated", &error))?;
-        let version = env!("CARGO_PKG_VERSION").to_owned();
+        let version = model::PRODUCT_VERSION.to_owned();
         let cloud_type = crate::system::cloud::cloud_type().into();
         Ok(wire::Unconfigured { nonce: nonce.to_vec().into(), host_name: host_name(), version, cloud_type })
     }
