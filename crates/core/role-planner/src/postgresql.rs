@@ -9,7 +9,8 @@ use model::Refusal;
 use model::property::input::Assignment;
 use model::shell_word;
 
-const FIND_BINARIES: &str = "v=$(cat PG_VERSION) && PATH=/usr/lib/postgresql/$v/bin:/usr/pgsql-$v/bin:$PATH";
+const FIND_BINARIES: &str =
+    "v=$(cat PG_VERSION) && PATH=/usr/lib/postgresql/$v/bin:/usr/pgsql-$v/bin:/usr/lib/postgresql$v/bin:$PATH";
 /// On Debian, the configuration is not in the data directory.
 const FIND_CONFIG: &str = "c=postgresql.conf && { [ -e $c ] || c=/etc/postgresql/$v/main/postgresql.conf; }";
 /// PostgreSQL refuses to start if any process of its user has the pid in postmaster.pid, although another machine may

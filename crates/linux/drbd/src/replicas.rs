@@ -54,7 +54,7 @@ fn run(program: &str, args: &[&str]) -> Result<String, Refusal> {
         Ok(output) => return Ok(output.stdout),
         Err(ProgramError::Failed(output)) => output.stdout + &output.stderr,
         Err(error @ ProgramError::NotInstalled { .. }) => {
-            return Err(refuse(error.to_string()).next("apt install drbd-utils"));
+            return Err(refuse(format!("{error}; install the package drbd-utils")).next("quorate drbd --help"));
         }
         Err(error) => return Err(refuse(error.to_string())),
     };

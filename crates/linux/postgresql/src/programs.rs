@@ -35,8 +35,13 @@ impl Programs {
             Ok(number) if VERSIONS.contains(&number) => number..number + 1,
             _ => return Err(Error::TooOld(version.into())),
         };
-        let packaged =
-            versions.rev().flat_map(|it| [format!("/usr/lib/postgresql/{it}/bin"), format!("/usr/pgsql-{it}/bin")]);
+        let packaged = versions.rev().flat_map(|it| {
+            [
+                format!("/usr/lib/postgresql/{it}/bin"),
+                format!("/usr/pgsql-{it}/bin"),
+                format!("/usr/lib/postgresql{it}/bin"),
+            ]
+        });
         let path = env::var_os("PATH").unwrap_or_default();
         let found = packaged.map(PathBuf::from).chain(env::split_paths(&path)).find(|it| it.join("postgres").exists());
         let missing = || Error::NotInstalled(if version.is_empty() { "14 or later" } else { version }.into());

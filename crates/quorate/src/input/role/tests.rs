@@ -87,7 +87,7 @@ fn database_binaries_match_the_data_version() {
     };
     assert_eq!((property("CurrentDirectory"), property("User")), ("/srv/pg".into(), "postgres".into()));
     let line = property("CommandLine");
-    assert!(line.contains("/usr/lib/postgresql/$v/bin:/usr/pgsql-$v/bin:$PATH"), "{line}");
+    assert!(line.contains("/usr/lib/postgresql/$v/bin:/usr/pgsql-$v/bin:/usr/lib/postgresql$v/bin:$PATH"), "{line}");
     assert!(line.ends_with("-c listen_addresses=localhost,10.0.0.50"), "{line}");
     let own = planned(&["database", "DB", "--data", "/srv/pg", "--config", "/etc/my pg.conf"]).unwrap();
     let line = own.resources[0].properties[0].input.to_text().unwrap();
