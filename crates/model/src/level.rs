@@ -106,6 +106,12 @@ impl Feature {
 /// Name of the validation check for what an upgrade changes.
 pub const COMPATIBILITY_CHECK: &str = "compatibility";
 
+/// Name of the validation check for a resource host that is older than its service.
+pub const RESOURCE_HOST_CHECK: &str = "resource host";
+
+/// Name of the validation check for a node that does not answer.
+pub const REACHABLE_CHECK: &str = "reachable";
+
 /// The versions that this program can run.
 pub const SUPPORTED_VERSIONS: VersionRange = VersionRange { lowest: Version::FIRST, highest: Version::FOURTH };
 

@@ -21,6 +21,7 @@ pub(crate) use monitoring::check::report_usage_error as answer_usage_of_check;
 
 use crate::args::configuration::Apply;
 use crate::args::monitoring::events::Events;
+use crate::args::topology::cluster::ClusterCommand;
 use crate::args::topology::network::NetworkCommand;
 use crate::args::topology::node::NodeCommand;
 use crate::args::topology::quorum::QuorumCommand;
@@ -43,7 +44,11 @@ pub(crate) struct Session<'a> {
 }
 
 pub(crate) fn run(command: Command, global: &Global, output: &Output) -> Result<Outcome, Failure> {
-    plan::check_plannable(&command, global)?;
+    let is_upgrade_plan =
+        global.plan && matches!(command, Command::Cluster(ClusterCommand::Upgrade { clear: false, .. }));
+    if !is_upgrade_plan {
+        plan::check_plannable(&command, global)?;
+    }
     if let Some(token) = &global.if_unchanged {
         return plan::run_unchanged(&command, token, global, output);
     }
@@ -56,7 +61,11 @@ pub(crate) fn run(command: Command, global: &Global, output: &Output) -> Result<
         .map_err(|error| Failure::io("Cannot start the async runtime", &error))?;
     let default_next = default_next_command(&command);
     let result: Result<Outcome, Failure> = runtime.block_on(async {
-        let planner = plan::Planner::new(global, output, connection::open(global, output).await?);
+        let actual = connection::open(global, output).await?;
+        if is_upgrade_plan {
+            return topology::upgrade::plan(&actual).await;
+        }
+        let planner = plan::Planner::new(global, output, actual);
         let client = planner.client();
         let (global, output) = planner.command_context();
         let session = Session { client, output, global };

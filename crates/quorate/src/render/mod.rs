@@ -30,7 +30,7 @@ pub(crate) use storage::disk::disk_list;
 pub(crate) use storage::volume::volume_list;
 pub(crate) use table::{Cell, Column, Page, key_values, table};
 pub(crate) use text::printable;
-pub(crate) use topology::cluster::{cluster_page, status_page};
+pub(crate) use topology::cluster::{cluster_page, status_page, upgrade_plan};
 pub(crate) use topology::dns::name_server_page;
 pub(crate) use topology::network::{network_interface_list, network_interface_page, network_list, network_page};
 pub(crate) use topology::node::{node_list, node_page};

@@ -31,6 +31,7 @@ pub(crate) use topology::network::{NetworkInterfaceView, NetworkView};
 pub(crate) use topology::node::{JoinCodeView, NodeView};
 pub(crate) use topology::quorum::QuorumView;
 pub(crate) use topology::quorum::forget_stale_state;
+pub(crate) use topology::upgrade::UpgradePlanView;
 pub(crate) use workloads::checkpoint::CheckpointView;
 pub(crate) use workloads::domain::DomainView;
 pub(crate) use workloads::group::{GroupDetailView, GroupView};

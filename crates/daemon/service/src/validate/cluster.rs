@@ -18,7 +18,13 @@ pub fn findings(published: &PublishedState, me: NodeId, own: &MachineFacts, repo
     for node in state.config().nodes.values().filter(|node| node.id != me) {
         match reports.iter().find(|report| report.node == node.id) {
             Some(report) => compare(&node.name, own, report, state.members().lease_ms, &mut findings),
-            None => findings.push(finding(Error, &node.name, "reachable", "it does not answer", "quorate node list")),
+            None => findings.push(finding(
+                Error,
+                &node.name,
+                model::level::REACHABLE_CHECK,
+                "it does not answer",
+                "quorate node list",
+            )),
         }
     }
     findings.push(check_votes(published));
@@ -26,7 +32,7 @@ pub fn findings(published: &PublishedState, me: NodeId, own: &MachineFacts, repo
     findings.extend(super::leftovers::findings(state));
     if state.upgrade_target().is_some_and(|target| target.level > state.version().level) {
         let text = "every node can run a higher functional level";
-        findings.push(finding(Warning, "", "functional level", text, "quorate cluster upgrade"));
+        findings.push(finding(Warning, "", "functional level", text, "quorate cluster upgrade --plan"));
     }
     findings
 }

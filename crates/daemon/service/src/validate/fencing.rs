@@ -5,6 +5,7 @@ use crate::runtime::published_state::PublishedState;
 use cluster_state::State;
 use cluster_state::command::HostInfo;
 use cluster_state::config::NodeConfig;
+use model::level::RESOURCE_HOST_CHECK;
 use model::watchdog::{CHECK, HYPERVISOR_CHECK, WatchdogStatus};
 use model::{Feature, NodeId, shell_word};
 use proto::client::Finding;
@@ -55,13 +56,13 @@ fn of_host(state: &State, node: &NodeConfig, host: &HostInfo) -> Vec<Finding> {
     let mut found = Vec::new();
     let drain = format!("quorate node drain {}", shell_word(&node.name));
     let is_older = host.version.level < state.version().level;
-    if is_older {
+    if is_older || node.versions.is_some_and(|service| host.version.level < service.highest.level) {
         let text = format!(
             "the resource host supports only functional level {}, and refuses newer settings; drain the node, run \
              `systemctl restart quorate` there, and resume it",
             host.version
         );
-        found.push(finding(Warning, &node.name, "resource host", text, &drain));
+        found.push(finding(Warning, &node.name, RESOURCE_HOST_CHECK, text, &drain));
     }
     found.extend(match &host.watchdog {
         WatchdogStatus::Armed(times) => {

@@ -121,6 +121,7 @@ pub(crate) enum ClusterCommand {
     ///
     /// After all nodes are upgraded, the cluster keeps running at its old level so that a node can still be downgraded.
     /// This command permanently raises the level by one; nodes that run the old version can then no longer join.
+    /// With --plan, it lists what is left of an upgrade: packages to install, nodes to restart and levels to raise.
     Upgrade {
         /// Only check whether the upgrade is possible
         #[arg(long)]

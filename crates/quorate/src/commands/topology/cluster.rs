@@ -70,7 +70,7 @@ pub(crate) async fn run(session: &Session<'_>, command: Arguments) -> Result<Out
         }
         Arguments::Shutdown { force } => shut_down(session, force).await,
         Arguments::Destroy { force } => destroy(session, force).await,
-        Arguments::Upgrade { check, clear } => upgrade(session, check, clear).await,
+        Arguments::Upgrade { check, clear } => super::upgrade::run(session, check, clear).await,
         Arguments::Properties { which } => properties::list(session, Object::Cluster, which).await,
     }
 }
@@ -187,44 +187,4 @@ async fn destroy(session: &Session<'_>, force: bool) -> Result<Outcome, Failure>
     };
     session.client.destroy_cluster(&mut Course::new(&mut listener)).await?;
     Ok(Outcome::done(Reply::Done, format!("Destroyed cluster {name}; its machines are waiting to be configured")))
-}
-
-async fn upgrade(session: &Session<'_>, check: bool, clear: bool) -> Result<Outcome, Failure> {
-    let before = session.client.cluster().await?;
-    if !clear {
-        warn_of_incompatibilities(session).await;
-    }
-    match (clear, check) {
-        (true, _) => session.client.clear_upgrade().await?,
-        (false, true) => session.client.check_upgrade().await?,
-        (false, false) => session.client.perform_upgrade().await?,
-    }
-    let mut view = ClusterView::from(session.client.cluster().await?);
-    if view.upgrade_in_progress && !check {
-        // The state has been read back at the new level, so the upgrade is complete.
-        session.client.clear_upgrade().await?;
-        view = ClusterView::from(session.client.cluster().await?);
-    }
-    let (level, target) = (view.functional_level, view.upgrade_target);
-    if level != before.functional_level {
-        super::quorum::print_validation_warnings(session, "resource host").await;
-    }
-    Ok(Outcome::new(view, move |_, _| match target {
-        Some(target) if check && target != level => {
-            format!("The cluster can be upgraded from functional level {level} to {target}")
-        }
-        _ if level != before.functional_level => format!("The cluster now runs at functional level {level}"),
-        _ => format!("The cluster runs at functional level {level}, the highest that its nodes support"),
-    }))
-}
-
-async fn warn_of_incompatibilities(session: &Session<'_>) {
-    let findings = session.client.validate().await.unwrap_or_else(|refusal| {
-        session.output.warn(&format!("What the upgrade changes was not checked: {}", refusal.message));
-        Vec::new()
-    });
-    for found in findings.iter().filter(|found| found.check == model::level::COMPATIBILITY_CHECK) {
-        let node = if found.node.is_empty() { String::new() } else { format!("{}: ", found.node) };
-        session.output.warn(&format!("{node}{}", found.text));
-    }
 }

@@ -9,4 +9,5 @@ pub(crate) mod node;
 pub(crate) mod node_add;
 pub(crate) mod node_check;
 pub(crate) mod quorum;
+pub(crate) mod upgrade;
 mod watchdog;

@@ -2,7 +2,8 @@
 
 use super::super::{Cell, Column, Page, key_values, names, or_dash};
 use crate::render::table;
-use crate::view::{ClusterView, StatusView};
+use crate::render::text::printable;
+use crate::view::{ClusterView, StatusView, UpgradePlanView};
 
 pub(crate) fn cluster_page(page: &Page, cluster: &ClusterView) -> String {
     let list = [
@@ -42,6 +43,20 @@ fn functional_level(cluster: &ClusterView) -> String {
         text.push_str(", upgrade in progress");
     }
     text
+}
+
+pub(crate) fn upgrade_plan(plan: &UpgradePlanView) -> String {
+    let target = format!("version {} at functional level {}", printable(&plan.version), plan.target_level);
+    let mut text = String::from_iter(plan.warnings.iter().map(|warning| format!("Warning: {}\n", printable(warning))));
+    if plan.steps.is_empty() {
+        return text + &format!("Nothing is left to do: every node runs {target}.\n");
+    }
+    text += &format!("To reach {target}:\n");
+    for (index, step) in plan.steps.iter().enumerate() {
+        text += &format!("{:>2}. {}\n", index + 1, printable(&step.text));
+        text.extend(step.commands.iter().map(|command| format!("      {}\n", printable(command))));
+    }
+    text + "\nNothing was changed.\n"
 }
 
 pub(crate) fn status_page(page: &Page, status: &StatusView) -> String {

@@ -1,0 +1,185 @@
+//! The remaining steps of an upgrade, in the order of docs/upgrade.md.
+
+use crate::shell;
+use model::level::{COMPATIBILITY_CHECK, REACHABLE_CHECK, RESOURCE_HOST_CHECK, SUPPORTED_VERSIONS};
+use model::{PRODUCT_VERSION, Refusal};
+use proto::client::{ClusterView, Finding, NodeView};
+use schemars::JsonSchema;
+use serde::Serialize;
+
+/// Output of `cluster upgrade --plan`.
+#[derive(Serialize, JsonSchema, Debug)]
+pub(crate) struct UpgradePlanView {
+    /// The latest version among the nodes and this command.
+    pub(crate) version: String,
+    pub(crate) functional_level: u32,
+    pub(crate) target_level: u32,
+    /// What would fail or behave differently at its next start.
+    pub(crate) warnings: Vec<String>,
+    /// Empty when the upgrade is complete.
+    pub(crate) steps: Vec<UpgradeStepView>,
+}
+
+#[derive(Serialize, JsonSchema, Debug)]
+pub(crate) struct UpgradeStepView {
+    pub(crate) action: Action,
+    /// Where the commands run; null for any node.
+    pub(crate) node: Option<String>,
+    pub(crate) text: String,
+    pub(crate) commands: Vec<String>,
+}
+
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Serialize, JsonSchema, Debug)]
+#[serde(rename_all = "snake_case")]
+pub(crate) enum Action {
+    Start,
+    Install,
+    Restart,
+    Resolve,
+    RaiseLevel,
+}
+
+/// Returns the numbers of a version such as `0.4.0`, for comparisons.
+fn numbers(version: &str) -> Vec<u32> {
+    version.split(['.', '-', '+']).map_while(|number| number.parse().ok()).collect()
+}
+
+fn highest_level(node: &NodeView) -> Option<u32> {
+    numbers(&node.highest_version).first().copied()
+}
+
+impl UpgradePlanView {
+    /// `obstacle` is the reason why the level cannot be raised now.
+    pub(crate) fn new(
+        cluster: &ClusterView,
+        nodes: &[NodeView],
+        findings: &[Finding],
+        obstacle: Option<&Refusal>,
+    ) -> Self {
+        let versions = nodes.iter().map(|node| node.version.as_str()).chain([PRODUCT_VERSION]);
+        let warnings = findings.iter().filter(|it| it.check == COMPATIBILITY_CHECK);
+        let mut plan = UpgradePlanView {
+            version: versions.max_by_key(|version| numbers(version)).unwrap_or_default().to_owned(),
+            functional_level: cluster.functional_level,
+            target_level: nodes
+                .iter()
+                .filter_map(highest_level)
+                .fold(SUPPORTED_VERSIONS.highest.level.into(), u32::max),
+            warnings: warnings
+                .map(|it| if it.node.is_empty() { it.text.clone() } else { format!("{}: {}", it.node, it.text) })
+                .collect(),
+            steps: Vec::new(),
+        };
+        nodes.iter().for_each(|node| plan.add_node(node, findings));
+        plan.add_levels(cluster, obstacle);
+        // A paused node may have been drained for its restart, so it goes first.
+        let is_paused = |name: &String| nodes.iter().any(|node| node.name == *name && node.state == "Paused");
+        plan.steps.sort_by_key(|step| (step.action, !step.node.as_ref().is_some_and(is_paused)));
+        plan
+    }
+
+    fn add(&mut self, action: Action, node: Option<&str>, text: String, commands: &[&str]) {
+        let commands = commands.iter().filter(|it| !it.is_empty()).map(|it| (*it).to_owned()).collect();
+        self.steps.push(UpgradeStepView { action, node: node.map(str::to_owned), text, commands });
+    }
+
+    fn add_node(&mut self, node: &NodeView, findings: &[Finding]) {
+        let (name, is_paused) = (node.name.as_str(), node.state == "Paused");
+        let has = |check: &str| findings.iter().any(|it| it.node == name && it.check == check);
+        if has(REACHABLE_CHECK) || node.state != "Up" && !is_paused {
+            let text = format!("Bring {name} back, or evict it; what it runs is not known until then:");
+            self.add(Action::Start, Some(name), text, &["systemctl start quorate"]);
+        }
+        let is_old = highest_level(node).is_some_and(|level| level < self.target_level)
+            || !node.version.is_empty() && numbers(&node.version) < numbers(&self.version);
+        if is_old {
+            let text = format!("On {name}, install version {}; a package runs this by itself:", self.version);
+            self.add(Action::Install, Some(name), text, &["systemctl reload quorate"]);
+        }
+        if is_old || has(RESOURCE_HOST_CHECK) {
+            let (drain, wait) = (
+                shell::quorate(&["node", "drain", name]),
+                shell::quorate(&["wait", &format!("node:{name}"), "--for", "paused"]),
+            );
+            let resume = if is_paused {
+                String::new()
+            } else {
+                shell::quorate(&["node", "resume", name, "--failback", "immediate"])
+            };
+            let text = format!("On {name}, restart the service to replace its old resource host:");
+            self.add(Action::Restart, Some(name), text, &[&drain, "systemctl restart quorate", &wait, &resume]);
+        }
+        if is_paused && self.functional_level < self.target_level {
+            let resume = shell::quorate(&["node", "resume", name]);
+            self.warnings
+                .push(format!("{name} is paused, and takes no groups from other nodes until you run `{resume}`"));
+        }
+    }
+
+    fn add_levels(&mut self, cluster: &ClusterView, obstacle: Option<&Refusal>) {
+        if cluster.upgrade_in_progress {
+            self.add(
+                Action::Resolve,
+                None,
+                "Complete the interrupted upgrade:".into(),
+                &["quorate cluster upgrade --clear"],
+            );
+        }
+        // Without a target, the obstacle is the old nodes, which have their own steps.
+        if let Some(obstacle) = obstacle.filter(|_| cluster.upgrade_target > self.functional_level) {
+            self.add(Action::Resolve, None, obstacle.message.clone(), &[&obstacle.next]);
+        }
+        for level in self.functional_level + 1..=self.target_level {
+            let text = format!("Raise the functional level to {level}, which cannot be undone:");
+            self.add(Action::RaiseLevel, None, text, &["quorate cluster upgrade"]);
+        }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    const LEVEL: u32 = SUPPORTED_VERSIONS.highest.level as u32;
+
+    fn node(name: &str, state: &str, version: &str, level: u32) -> NodeView {
+        NodeView {
+            name: name.into(),
+            state: state.into(),
+            version: version.into(),
+            highest_version: level.to_string(),
+            ..Default::default()
+        }
+    }
+
+    fn steps(level: u32, nodes: &[NodeView], findings: &[(&str, &str)]) -> Vec<String> {
+        let cluster = ClusterView { functional_level: level, ..Default::default() };
+        let finding = |(node, check): &(&str, &str)| Finding {
+            node: (*node).into(),
+            check: (*check).into(),
+            ..Default::default()
+        };
+        let plan = UpgradePlanView::new(&cluster, nodes, &Vec::from_iter(findings.iter().map(finding)), None);
+        plan.steps.iter().map(|step| format!("{:?} {}", step.action, step.node.as_deref().unwrap_or("-"))).collect()
+    }
+
+    #[test]
+    fn packages_come_before_restarts_and_each_level_is_a_step() {
+        let nodes = [node("n1", "Up", PRODUCT_VERSION, LEVEL), node("n2", "Up", "0.1.0", LEVEL - 2)];
+        let expected = ["Install n2", "Restart n1", "Restart n2", "RaiseLevel -", "RaiseLevel -"];
+        assert_eq!(steps(LEVEL - 2, &nodes, &[("n1", RESOURCE_HOST_CHECK)]), expected);
+    }
+
+    #[test]
+    fn silent_node_is_not_taken_for_upgraded() {
+        let nodes = [node("n1", "Up", PRODUCT_VERSION, LEVEL), node("n2", "Down", "", LEVEL)];
+        assert!(steps(LEVEL, &nodes[..1], &[]).is_empty());
+        assert_eq!(steps(LEVEL, &nodes, &[("n1", REACHABLE_CHECK)]), ["Start n1", "Start n2"]);
+    }
+
+    #[test]
+    fn latest_version_of_a_node_is_the_target() {
+        let nodes = [node("n1", "Up", "90.9.0", LEVEL), node("n2", "Up", "90.10.0", LEVEL)];
+        assert_eq!(steps(LEVEL, &nodes, &[]), ["Install n1", "Restart n1"]);
+    }
+}
