@@ -62,6 +62,8 @@ const EXIT_RESTART: u8 = 75;
 const EXIT_SHUT_DOWN: u8 = 78;
 /// EX_NOPERM: the node is no longer part of the cluster, so a restart is pointless.
 const EXIT_EVICTED: u8 = 77;
+/// EX_UNAVAILABLE: the kernel is too old, so a restart is pointless.
+const EXIT_OLD_KERNEL: u8 = 69;
 /// Time within which every member that can reach this node has opened a link to it: a member retries after at most a
 /// second, and an attempt takes at most another (`transport::link`).
 const PEER_DISCOVERY_MS: u64 = 3_000;
@@ -74,6 +76,11 @@ type Failure = Box<dyn std::error::Error + Send + Sync>;
 /// Without settings it first waits to be configured. `inherited` continues an incarnation after a hand-over.
 pub fn run(start: &StartOptions, format: LogFormat, inherited: Option<Inherited>) -> ExitCode {
     logging::start(format);
+    if let Some(reason) = crate::system::kernel::unsupported_reason() {
+        tracing::error!("{reason}");
+        logging::flush();
+        return ExitCode::from(EXIT_OLD_KERNEL);
+    }
     let status = match configure_and_run(start, inherited) {
         Ok(ExitReason::Stopped) => {
             tracing::info!("stopped");

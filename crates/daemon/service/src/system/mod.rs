@@ -7,6 +7,7 @@ pub(crate) mod clock;
 pub(crate) mod cloud;
 pub(crate) mod http_post;
 pub(crate) mod journald;
+pub(crate) mod kernel;
 mod log_queue;
 pub(crate) mod logging;
 pub(crate) mod open_files_limit;
