@@ -1,12 +1,11 @@
-"""All workloads, each with a result of its own, so that one known fault does not hide the others."""
+"""All workloads, each with a result of its own, so that one fault does not hide the others."""
 
-import subprocess
 import tomllib
 from collections.abc import Callable
 from pathlib import Path
 
 from . import cluster
-from .machines import REPOSITORY, Lab, Machine
+from .machines import Lab, Machine
 from .wait import Failed, require
 from .workload import Workload
 
@@ -67,9 +66,7 @@ class Suite:
         require(excused <= unused, f"workloads.toml needs no excuse for {sorted(excused - unused)}")
 
     def report(self) -> bool:
-        """Prints the results, and returns whether they are the expected ones."""
-        statuses = []
+        """Prints the results, and returns whether all workloads have passed."""
         for workload in self.workloads:
-            result = "false" if workload.name in self.failed else "true"
-            statuses.append(subprocess.call([REPOSITORY / "system-tests/expect", f"upgrade/{workload.name}", result]))
-        return not any(statuses)
+            print("FAILED:" if workload.name in self.failed else "passed:", workload.name)
+        return not self.failed

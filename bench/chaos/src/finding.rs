@@ -2,7 +2,7 @@
 
 use clap::ValueEnum;
 
-/// The stable names of findings, which the list of expected failures uses in kebab case.
+/// The stable names of findings, which the report prints in kebab case.
 #[derive(ValueEnum, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug)]
 pub enum Kind {
     RunsTwice,

@@ -6,7 +6,6 @@ mod clients;
 mod cluster;
 mod command;
 mod evidence;
-mod expected;
 mod fault;
 mod finding;
 mod judge;

@@ -10,8 +10,6 @@ use clap::{Parser, ValueEnum};
 use std::path::PathBuf;
 use std::time::Duration;
 
-const EXPECTED_FAILURES: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/../../system-tests/expected-failures");
-
 #[derive(Parser)]
 #[command(args_conflicts_with_subcommands = true)]
 pub struct Options {
@@ -45,9 +43,6 @@ pub struct Options {
     /// The program to test.
     #[arg(long, default_value = "../../target/release/quorate")]
     pub quorate: PathBuf,
-    /// List of the findings that do not fail the run.
-    #[arg(long, env = "QUORATE_EXPECTED_FAILURES", default_value = EXPECTED_FAILURES)]
-    pub expected_failures: PathBuf,
     /// Directory that receives the logs, events and ledgers of a failed run.
     #[arg(long, default_value = "evidence")]
     pub evidence: PathBuf,

@@ -11,7 +11,6 @@ use std::time::{Duration, UNIX_EPOCH};
 #[derive(Default)]
 pub struct Report {
     pub rounds: usize,
-    expected: BTreeSet<Kind>,
     /// The rounds in which each kind was found.
     findings: BTreeMap<Kind, BTreeSet<usize>>,
     recoveries: Recoveries,
@@ -26,10 +25,6 @@ pub struct Report {
 struct Recoveries(Vec<Option<Duration>>);
 
 impl Report {
-    pub fn new(expected: BTreeSet<Kind>) -> Report {
-        Report { expected, ..Report::default() }
-    }
-
     pub fn begin_round(&mut self) {
         self.rounds += 1;
         println!("round {}", self.rounds);
@@ -54,7 +49,7 @@ impl Report {
 
     pub fn add(&mut self, findings: impl IntoIterator<Item = Finding>) {
         for Finding { kind, detail } in findings {
-            self.log(&format!("{}: {detail}", self.label(kind)));
+            self.log(&format!("FOUND chaos/{}: {detail}", name(&kind)));
             self.findings.entry(kind).or_default().insert(self.rounds);
         }
     }
@@ -75,17 +70,9 @@ impl Report {
         self.outages.entry(workload).or_default().0.push(Some(time));
     }
 
-    pub fn is_expected(&self, kind: Kind) -> bool {
-        self.expected.contains(&kind)
-    }
-
-    /// Returns the number of findings that fail the run. Each kind counts once in a round.
-    pub fn unexpected(&self) -> usize {
-        self.findings.iter().filter(|(kind, _)| !self.is_expected(**kind)).map(|(_, rounds)| rounds.len()).sum()
-    }
-
-    fn label(&self, kind: Kind) -> String {
-        format!("{} chaos/{}", if self.is_expected(kind) { "expected failure" } else { "FOUND" }, name(&kind))
+    /// Each kind counts once in a round.
+    pub fn finding_count(&self) -> usize {
+        self.findings.values().map(BTreeSet::len).sum()
     }
 }
 
@@ -115,22 +102,15 @@ impl fmt::Display for Report {
         for (counter, count) in &self.counters {
             writeln!(f, "{counter}: {count}")?;
         }
-        self.findings.iter().try_for_each(|(kind, rounds)| writeln!(f, "{} in rounds {rounds:?}", self.label(*kind)))
+        self.findings
+            .iter()
+            .try_for_each(|(kind, rounds)| writeln!(f, "FOUND chaos/{} in rounds {rounds:?}", name(kind)))
     }
 }
 
 #[cfg(test)]
 mod tests {
     use super::*;
-
-    #[test]
-    fn expected_kind_excuses_no_other() {
-        let mut report = Report::new([Kind::Panic].into());
-        report.add([Finding::new(Kind::Panic, "")]);
-        assert_eq!(report.unexpected(), 0);
-        report.add([Finding::new(Kind::RestoreFails, "")]);
-        assert_eq!(report.unexpected(), 1);
-    }
 
     #[test]
     fn summary_has_median_longest_and_failures() {

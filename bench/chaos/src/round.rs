@@ -20,8 +20,6 @@ use lab::{Skip, monotonic_ns};
 use std::thread::sleep;
 use std::time::{Duration, Instant};
 
-/// Replaces the deadline while only expected failures are left, so that a run does not spend its time on known faults.
-const EXPECTED_FAILURE_WAIT: Duration = Duration::from_secs(10);
 const PROGRESS_INTERVAL: Duration = Duration::from_secs(15);
 /// A settled cluster has kept its processes for this long. Node checks need about two seconds to react.
 const QUIET_TIME: Duration = Duration::from_millis(2_500);
@@ -270,16 +268,12 @@ impl<'a> Driver<'a> {
     fn poll(&mut self, demand: &Demand, mut judge: impl FnMut(&Self) -> Vec<Finding>) -> Result<Vec<Finding>, Skip> {
         let started_at = Instant::now();
         let mut logged_at = started_at;
-        let mut expected_since = None;
         loop {
             self.cluster.start_services(&demand.nodes);
             self.latest_ns = monotonic_ns();
             self.latest = self.observer.snapshot(&demand.nodes)?;
             let findings = judge(self);
-            let is_expected = findings.iter().all(|finding| self.report.is_expected(finding.kind));
-            let is_known_fault =
-                is_expected && expected_since.get_or_insert_with(Instant::now).elapsed() >= EXPECTED_FAILURE_WAIT;
-            if findings.is_empty() || is_known_fault || started_at.elapsed() >= DEADLINE {
+            if findings.is_empty() || started_at.elapsed() >= DEADLINE {
                 return Ok(findings);
             }
             if logged_at.elapsed() >= PROGRESS_INTERVAL {

@@ -6,7 +6,7 @@ use crate::report::Report;
 use crate::round::Driver;
 use crate::schedule::{Plan, Schedule};
 use crate::workload::Workload;
-use crate::{clients, evidence, expected, judge, postgres, setup};
+use crate::{clients, evidence, judge, postgres, setup};
 use lab::Skip;
 use std::cell::LazyCell;
 use std::process::ExitCode;
@@ -21,7 +21,7 @@ pub fn run(options: &Options) -> Result<ExitCode, Skip> {
     let seed_option = options.seed.is_none().then(|| format!("--seed {seed}"));
     println!("{}", std::env::args().chain(seed_option).collect::<Vec<_>>().join(" "));
 
-    let mut report = Report::new(expected::read(&options.expected_failures)?);
+    let mut report = Report::default();
     // The time counts from the first round, so that a slow setup cannot leave a run without any.
     let started_at = LazyCell::new(Instant::now);
     let has_time = |_: &Plan| options.rounds.is_some() || started_at.elapsed().as_secs_f64() < options.minutes * 60.0;
@@ -36,7 +36,7 @@ pub fn run(options: &Options) -> Result<ExitCode, Skip> {
     };
     print!("{report}");
     result?;
-    let has_passed = report.unexpected() == 0;
+    let has_passed = report.finding_count() == 0;
     println!("{}", if has_passed { "passed" } else { "FAILED" });
     Ok(if has_passed { ExitCode::SUCCESS } else { ExitCode::FAILURE })
 }
@@ -54,10 +54,10 @@ fn run_cluster(
     let sockets = client_nodes.iter().map(|node| cluster.socket(node)).collect();
     let (history, result) = clients::run_during(sockets, seed, || {
         for plan in plans {
-            let known = driver.report.unexpected();
+            let known = driver.report.finding_count();
             driver.report.begin_round();
             let is_fit = driver.play(&plan);
-            if is_fit.is_err() || driver.report.unexpected() > known {
+            if is_fit.is_err() || driver.report.finding_count() > known {
                 evidence::save(&cluster, &driver.observer, &directory, driver.report.rounds)?;
             }
             if !is_fit? {

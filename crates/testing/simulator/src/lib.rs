@@ -19,7 +19,6 @@ mod actors;
 mod canary;
 mod convergence;
 mod event;
-mod expected_failures;
 mod fact;
 mod faults;
 mod invariants;

@@ -18,13 +18,11 @@ pub struct Conditions {
     pub canary: Canary,
     /// Scenarios to enable in every run.
     pub always: Vec<Rare>,
-    /// The violations that do not fail a run.
-    pub expected_failures: Vec<String>,
 }
 
 impl Conditions {
     pub fn new(chaos_ms: u64, canary: Canary) -> Conditions {
-        Conditions { chaos_ms, canary, always: Vec::new(), expected_failures: crate::expected_failures::load() }
+        Conditions { chaos_ms, canary, always: Vec::new() }
     }
 }
 
@@ -115,7 +113,6 @@ impl Counts {
         self.rejoins += other.rejoins;
         self.answers += other.answers;
         self.reads += other.reads;
-        self.expected_failures += other.expected_failures;
         self.rest_ms = self.rest_ms.max(other.rest_ms);
     }
 }

@@ -62,7 +62,6 @@ pub struct Counts {
     pub rejoins: u64,
     pub answers: u64,
     pub reads: u64,
-    pub expected_failures: u64,
     /// Time from the end of the fault phase until convergence.
     pub rest_ms: u64,
 }
@@ -95,7 +94,6 @@ pub struct World {
     /// The voters, as last seen on a leader.
     pub(crate) votes: Vec<VoterId>,
     violation: Option<Violation>,
-    expected_failures: Vec<String>,
     pub(crate) progress: Progress,
     pub(crate) finished: bool,
     pub(crate) counts: Counts,
@@ -138,7 +136,6 @@ impl World {
             last_number: 0,
             votes: Vec::new(),
             violation: None,
-            expected_failures: conditions.expected_failures.clone(),
             progress: Progress::default(),
             finished: false,
             counts: Counts::default(),
@@ -242,12 +239,10 @@ impl World {
         self.computers.get_mut(&node).unwrap_or_else(|| panic!("there is no computer {node}"))
     }
 
-    /// Records the first unexpected violation. Under a canary, a violation of another invariant only ends the run.
+    /// Records the first violation. Under a canary, a violation of another invariant only ends the run.
     pub(crate) fn fail(&mut self, invariant: &str, description: String) {
         self.log(format!("VIOLATION of {invariant}: {description}"));
-        if self.expected_failures.iter().any(|name| name == invariant) {
-            self.counts.expected_failures += 1;
-        } else if self.canary.caught_by().is_some_and(|watched| watched != invariant) {
+        if self.canary.caught_by().is_some_and(|watched| watched != invariant) {
             self.finished = true;
         } else if self.violation.is_none() {
             self.violation = Some(Violation { invariant: invariant.into(), description });

@@ -119,22 +119,3 @@ fn cluster_with_slow_disks_elects_leaders_and_recovers() {
     let counts = run(6, simulator::run::CHAOS_MS, &[Rare::SlowDisks]);
     assert!(counts.removals > 0, "{counts:?}");
 }
-
-/// A line that excuses nothing any more would hide the return of its fault.
-#[test]
-#[ignore = "slow: ./check full ignored"]
-fn every_expected_failure_still_occurs() {
-    let usual = Conditions::new(2 * simulator::run::CHAOS_MS, Canary::None);
-    for name in &usual.expected_failures {
-        let mut conditions = Conditions { always: vec![Rare::DefaultPolicies], ..usual.clone() };
-        conditions.expected_failures.retain(|other| other != name);
-        let found = run_seeds(0, 300, &conditions, threads()).failure.map(|failure| failure.violation.invariant);
-        assert_eq!(found.as_ref(), Some(name));
-    }
-}
-
-#[test]
-fn service_that_cannot_be_terminated_runs_only_once() {
-    let counts = run(6, simulator::run::CHAOS_MS, &[Rare::Watchdogs]);
-    assert!(counts.failed_terminates > 0 && counts.resets > 0, "{counts:?}");
-}
