@@ -25,6 +25,17 @@ for_each() {
     done
 }
 
+# copy_to_guests "NODE..." NAME: copies the directory $work/NAME to /opt/NAME.
+copy_to_guests() {
+    local server
+    tar -C "$work" -cf "$work/$2.tar" "$2"
+    python3 -m http.server --bind "$CLIENT" --directory "$work" 80 >"$logs/http" 2>&1 &
+    server=$!
+    eventually curl --fail --head --noproxy '*' "http://$CLIENT/$2.tar"
+    for_each "$1" on bash -o pipefail -c "busybox wget -q -O - http://$CLIENT/$2.tar | tar -C /opt --touch --no-same-owner -x"
+    kill $server
+}
+
 ask_qemu() { "$lab/qemu_client.py" monitor "$work/$1.qmp" 600 "${@:2}" || broken "the QEMU of $1 does not answer"; }
 
 # qemu NODE COMMAND...: gives the monitor a command that prints nothing unless it fails.
