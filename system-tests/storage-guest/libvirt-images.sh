@@ -78,6 +78,11 @@ listed() {
     recovers
     [ "$(virsh_of crm snapshot-current --name)" = new ] || fail "the snapshots are lost: $(ask resource log crm)"
     ask group move crm --plan 2>&1 | grep "lists snapshots" || fail "the plan expects a migration: $(ask group move crm --plan 2>&1)"
+    must role create application idle --command "sleep 100000" --offline
+    must group online idle --node "$(owner crm)"
+    ask node drain "$(owner crm)" --plan 2>&1 | tee /q/plan
+    grep -q '^idle ' /q/plan && grep -q "lists snapshots" /q/plan || fail "the plan of a drain hides why crm stays"
+    must group offline idle
     virsh_of crm snapshot-revert old || fail "it cannot be reverted"
     qemu=$(qemu_of "$(number_of_owner crm)" crm)
     virsh_of crm snapshot-delete old --children || fail "the snapshots cannot be deleted"
@@ -165,6 +170,25 @@ health() {
     counts 2
 }
 
+# Only n1 is left after this step.
+forced() {
+    begin "after a forced quorum, a domain on a block device waits until its images are confirmed"
+    disk=$(show_lun 1)
+    ask group show erp >/dev/null 2>&1 || { define 1 erp "$disk" && take_over erp --offline; }
+    must group online erp --node n1
+    must group offline erp
+    # shellcheck disable=SC2046 # lists
+    kill -KILL $(grep -l 'while :; do NODE[=]' /proc/[0-9]*/cmdline | cut -d/ -f3) $(processes_of 'n.')
+    await 60 "the quorum is forced" on 1 quorate quorum force --others-are-off --settings /q/n1/node.toml
+    switch_on 1
+    echo 1 >/q/good
+    await 180 "n1 is up" is_up n1
+    rejects "its quorum was forced" group online erp
+    must group offline erp
+    ask domain show erp | at 1 domain set erp - --reset-images || fail "the images cannot be confirmed"
+    must group online erp
+}
+
 array 1 3
 modprobe -a nfsd nfs nfsv4
 nodes
@@ -174,4 +198,4 @@ mkfs.xfs -q /dev/sda
 must volume add "$id"
 must volume move Volume1 n3
 await 120 "every node has the volume" has_everywhere
-run_steps snapshot listed block_copy aliases health
+run_steps snapshot listed block_copy aliases health forced

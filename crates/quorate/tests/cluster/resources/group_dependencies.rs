@@ -59,6 +59,10 @@ fn upgrade_at_highest_functional_level_changes_nothing() {
         assert_eq!((&cluster["mixed_mode"], &cluster["upgrade_in_progress"]), (&json!(false), &json!(false)));
     }
     assert!(stdout(&dev.run(&["cluster", "upgrade"])).contains("the highest that its nodes support"));
+    assert_eq!(dev.json(&["cluster", "upgrade", "--plan"])["steps"], json!([]));
+    let version = stdout(&dev.run(&["--version"]));
+    assert!(version.starts_with(concat!("quorate ", env!("CARGO_PKG_VERSION"), " (commit ")), "{version}");
+    assert!(version.ends_with("functional levels 1 to 4)\n"), "{version}");
     let node = dev.json(&["node", "show", "n1"]);
     assert_eq!((&node["lowest_version"], &node["highest_version"]), (&json!("1"), &json!("4")));
 }
