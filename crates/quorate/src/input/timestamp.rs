@@ -14,6 +14,17 @@ pub(crate) fn parse(text: &str) -> Result<Timestamp, ParseTimeError> {
     parse_at(text, Timestamp::now())
 }
 
+/// Returns a warning if one of the typed words is a time of day that the user has probably meant in `zone`.
+pub(crate) fn utc_warning(typed: &[String], zone: &TimeZone) -> Option<String> {
+    typed.iter().filter_map(|word| word.rsplit('=').next()).find_map(|text| {
+        let lacks_offset = text.contains(':') && text.parse::<Time>().is_ok() && text.parse::<Timestamp>().is_err();
+        let time = parse(text).ok().filter(|_| lacks_offset)?;
+        let local = time.to_zoned(zone.clone());
+        let meant = format!("{}{}", time.strftime("%FT%T"), local.strftime("%:z"));
+        (!local.offset().is_zero()).then(|| format!("{text} is read as UTC; for local time, write {meant}"))
+    })
+}
+
 fn parse_at(text: &str, now: Timestamp) -> Result<Timestamp, ParseTimeError> {
     let text = text.trim();
     let today = now.to_zoned(TimeZone::UTC).date();
@@ -43,6 +54,16 @@ fn parse_at(text: &str, now: Timestamp) -> Result<Timestamp, ParseTimeError> {
 #[cfg(test)]
 mod tests {
     use super::*;
+
+    #[test]
+    fn time_without_offset_gets_a_warning_outside_utc() {
+        let warning = |word: &str, hours| utc_warning(&[word.into()], &TimeZone::fixed(jiff::tz::offset(hours)));
+        assert!(warning("--since=2026-01-31 14:00", 9).unwrap().ends_with("write 2026-01-31T14:00:00+09:00"));
+        assert!(warning("14:00", -5).is_some());
+        for (word, hours) in [("14:00", 0), ("2h", 9), ("20", 9), ("2026-01-31 14:00+09:00", 9)] {
+            assert_eq!(warning(word, hours), None, "{word}");
+        }
+    }
 
     #[test]
     fn parses_absolute_and_relative_times() {

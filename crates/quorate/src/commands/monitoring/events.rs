@@ -3,6 +3,7 @@
 use super::super::Session;
 use crate::args::monitoring::events::Events;
 use crate::exit_status::Failure;
+use crate::input::timestamp;
 use crate::outcome::Outcome;
 use crate::render;
 use crate::shell;
@@ -39,6 +40,7 @@ pub(crate) async fn run(session: &Session<'_>, events: Events) -> Result<Outcome
     let excess = found.len().saturating_sub(events.limit());
     let views: Vec<EventView> = found.into_iter().skip(excess).map(|event| EventView::new(event, &names)).collect();
     let zone = if events.utc { TimeZone::UTC } else { TimeZone::system() };
+    warn_if_read_as_utc(session, &zone);
     if !events.follow {
         return Ok(Outcome::new(views, move |views, page| render::events_page(page, views, &zone)));
     }
@@ -54,6 +56,12 @@ pub(crate) async fn run(session: &Session<'_>, events: Events) -> Result<Outcome
             let view = EventView::new(event, &names);
             session.output.stream_item(&view, |page| render::event_page(page, &view, &zone));
         }
+    }
+}
+
+pub(super) fn warn_if_read_as_utc(session: &Session<'_>, zone: &TimeZone) {
+    if let Some(warning) = timestamp::utc_warning(&session.global.typed, zone).filter(|_| !session.output.is_json()) {
+        session.output.warn(&warning);
     }
 }
 

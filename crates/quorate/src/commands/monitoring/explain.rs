@@ -11,6 +11,7 @@ use jiff::Timestamp;
 use model::Win32Code;
 
 pub(crate) async fn run(session: &Session<'_>, args: Explain) -> Result<Outcome, Failure> {
+    super::events::warn_if_read_as_utc(session, &jiff::tz::TimeZone::system());
     if args.at.is_some_and(|at| at > Timestamp::now()) {
         return Err(Failure::usage("That time is in the future").next("quorate explain --help"));
     }
