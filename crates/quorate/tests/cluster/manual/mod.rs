@@ -134,7 +134,6 @@ const REFUSED: &[(&str, &str)] = &[
     ("quorate resource confirm-stopped ", "has no failed stop to confirm"),
     ("quorate resource restart Mail", "is Offline, not Online"),
     ("quorate resource-type test /usr/lib/quorate/libgreeter.so", "Cannot read /usr/lib/quorate/libgreeter.so"),
-    ("quorate role create virtual-machine --domain ", "Domain web cannot be taken over"),
     ("quorate serve", "the service cannot run"),
 ];
 

@@ -32,7 +32,10 @@ fn decision_numbers_are_unique() {
 /// Returns all documentation pages: the manual, and the Markdown files next to the code.
 fn pages() -> impl Iterator<Item = std::path::PathBuf> {
     let below = ["docs", "bench", "crates"].into_iter().flat_map(|directory| tidy::files_below(directory, "md"));
-    below.chain(["README.md", "ARCHITECTURE.md", "CONTRIBUTING.md", "CHANGELOG.md"].map(|page| tidy::root().join(page)))
+    below.chain(
+        ["README.md", "ARCHITECTURE.md", "CONTRIBUTING.md", "CHANGELOG.md", "SECURITY.md"]
+            .map(|page| tidy::root().join(page)),
+    )
 }
 
 #[test]
@@ -86,13 +89,24 @@ fn anchors(page: &std::path::Path) -> Vec<String> {
 }
 
 #[test]
-fn readme_lists_every_manual_page() {
-    let (_, readme) = tidy::read(&tidy::root().join("README.md"));
+fn navigation_lists_every_manual_page() {
+    let (own, summary) = tidy::read(&tidy::root().join("docs/SUMMARY.md"));
     for path in tidy::files_below("docs", "md") {
         let (name, _) = tidy::read(&path);
-        assert!(
-            name.starts_with("docs/decisions/") || readme.contains(&format!("({name})")),
-            "README.md does not list {name}"
-        );
+        let is_listed = summary.contains(&format!("({})", name.trim_start_matches("docs/")));
+        assert!(is_listed || name == own || name.starts_with("docs/decisions/"), "{own} does not list {name}");
+    }
+}
+
+#[test]
+fn packages_and_changelog_have_the_product_version() {
+    let version = model::PRODUCT_VERSION;
+    for (file, line) in [
+        ("crates/quorate/Cargo.toml", format!("version = \"{version}\"")),
+        ("packaging/ansible/galaxy.yml", format!("version: {version}")),
+        ("CHANGELOG.md", format!("## {version} (")),
+    ] {
+        let (_, text) = tidy::read(&tidy::root().join(file));
+        assert!(text.lines().any(|it| it.starts_with(&line)), "{file} lacks: {line}");
     }
 }
