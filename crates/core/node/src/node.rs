@@ -432,14 +432,14 @@ impl Node {
         if let Some(snapshot) = ready.install {
             self.install_snapshot(now, &snapshot, effects);
         }
-        if !ready.committed.is_empty() {
+        if let Some(last) = ready.committed.last() {
             for entry in &ready.committed {
                 if self.ended == Some(EndCause::UnknownLevel) {
                     return;
                 }
-                self.apply(entry, effects, touched);
+                self.apply(entry, last.index, effects, touched);
             }
-            self.consensus.applied(self.state.index().max(ready.committed.last().map_or(0, |entry| entry.index)));
+            self.consensus.applied(self.state.index().max(last.index));
             self.tick_retry_at = BootTime(0);
             effects.published = Some(self.state.clone());
         }
@@ -454,9 +454,9 @@ impl Node {
         }
     }
 
-    fn apply(&mut self, entry: &LogEntry, effects: &mut Effects, touched: &mut Vec<ResourceId>) {
+    fn apply(&mut self, entry: &LogEntry, last_index: u64, effects: &mut Effects, touched: &mut Vec<ResourceId>) {
         self.applied_term = entry.term;
-        let Applied { outcome, request, starts_comparison } = self.advance_state(entry);
+        let Applied { outcome, request, starts_comparison } = self.advance_state(entry, last_index);
         let Some(command) = entry.command() else { return };
         self.snapshots.record_applied_bytes(command.len());
         if self.state.check_runnable(self.versions).is_err() {
@@ -479,9 +479,8 @@ impl Node {
 
     /// Applies a committed entry. If that fails, the node has to stop: another release may have applied the entry, so
     /// skipping it could give a group two owners.
-    fn advance_state(&mut self, entry: &LogEntry) -> Applied {
-        if let Some((state, applied)) = self.speculation.commit(&self.consensus, entry) {
-            self.state = state;
+    fn advance_state(&mut self, entry: &LogEntry, last_index: u64) -> Applied {
+        if let Some(applied) = self.speculation.commit(&self.consensus, &mut self.state, entry, last_index) {
             return applied;
         }
         apply_entry(&mut self.state, entry.index, entry.command()).unwrap_or_else(|error| match error {

@@ -18,6 +18,11 @@ impl Consensus {
         Ok(self.engine.raft.raft_log.last_index() + self.proposals.len() as u64 + 1)
     }
 
+    /// Returns whether the next proposal is appended together with the previous one.
+    pub fn has_unsent_proposals(&self) -> bool {
+        !self.proposals.is_empty()
+    }
+
     /// Returns an entry, committed or not, or `None` if it was compacted or does not exist.
     pub fn entry_at(&self, index: u64) -> Option<LogEntry> {
         // With a size limit of 0, the engine returns one entry.

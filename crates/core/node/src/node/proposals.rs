@@ -34,7 +34,7 @@ impl Node {
 
     /// Appends the entry to the log.
     pub(super) fn propose(&mut self, entry: &Entry) -> Result<(), ProposeError> {
-        self.speculation.propose(&mut self.consensus, &self.state, store_proto::encode_entry(entry))
+        self.speculation.propose(&mut self.consensus, &self.state, entry)
     }
 
     /// Proposes a command of the cluster itself. It may be dropped, because its sender repeats it until it is applied.

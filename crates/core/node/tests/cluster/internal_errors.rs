@@ -107,6 +107,28 @@ fn request_that_panics_is_refused_and_all_releases_agree() {
     }
 }
 
+/// Large values make Raft commit a batch in parts.
+#[test]
+fn leader_agrees_with_its_followers_after_batches_of_any_size() {
+    for (count, bytes) in [(150_u64, 1), (60, 200_000)] {
+        let mut fixture = cluster(&[]);
+        propose(&mut fixture, Command::Registry(RegistryCommand::CreateKey { path: "App".into() }));
+        fixture.advance(100);
+        for ticket in 1..=count {
+            let value = model::Value::Binary(vec![7; bytes].into());
+            let command =
+                Command::Registry(RegistryCommand::SetValue { path: "App".into(), name: ticket.to_string(), value })
+                    .into();
+            fixture.nodes[0]
+                .handle(fixture.now, Input::Request { ticket, request: RequestId(ticket.into()).into(), command });
+        }
+        fixture.advance(500);
+        let done = fixture.responses.iter().filter(|it| matches!(it, ClientResponse::Applied(Ok(_))));
+        assert_eq!(done.count() as u64, count);
+        assert!(fixture.nodes[0].state().to_image() == fixture.nodes[1].state().to_image());
+    }
+}
+
 #[test]
 fn report_that_panics_holds_up_no_other_and_floods_no_log() {
     let mut fixture = cluster(&[0, 1, 2]);
