@@ -47,7 +47,7 @@ impl Router {
                 Some(ClientResponse::Applied(reply)) => return reply,
                 // Forward only while connected: otherwise the command certainly has not reached the leader.
                 Some(ClientResponse::NotLeader(Some(leader))) if self.forwarder.is_connected(leader) => {
-                    match self.forwarder.forward(leader, &request, &command).await {
+                    match Box::pin(self.forwarder.forward(leader, &request, &command)).await {
                         Forwarded::Answered(reply) => return reply,
                         Forwarded::NotLeader(_) => {}
                         Forwarded::Retry => proposed = true,

@@ -34,20 +34,25 @@ impl ClientApi {
             Some(next_event) => LogCommand::Planned { next_event, command },
             None => command.into(),
         };
+        // These rare steps are boxed, because every request would carry their large futures.
         if let Some(type_name) = agent_type(&command)
-            && let Some(definition) = self.read_agent_metadata(type_name, &command).await?
+            && let Some(definition) = Box::pin(self.read_agent_metadata(type_name, &command)).await?
         {
             let type_name = type_name.to_owned();
             if matches!(command, Command::ResourceType(_)) {
-                let reply = self.router.execute(request, to_log(create_type_command(&type_name, &definition))).await?;
-                return self.store_agent_metadata(derived_request(None), &type_name, &definition).await.map(|()| reply);
+                let reply =
+                    Box::pin(self.router.execute(request, to_log(create_type_command(&type_name, &definition))))
+                        .await?;
+                return Box::pin(self.store_agent_metadata(derived_request(None), &type_name, &definition))
+                    .await
+                    .map(|()| reply);
             }
-            self.register_agent_type(&request, &type_name, &definition).await?;
+            Box::pin(self.register_agent_type(&request, &type_name, &definition)).await?;
         }
         if let Command::Transaction(transaction) = &command {
             for (type_name, step) in agent_types_to_register(&transaction.steps) {
-                if let Some(definition) = self.read_agent_metadata(type_name, step).await? {
-                    self.register_agent_type(&request, type_name, &definition).await?;
+                if let Some(definition) = Box::pin(self.read_agent_metadata(type_name, step)).await? {
+                    Box::pin(self.register_agent_type(&request, type_name, &definition)).await?;
                 }
             }
         }
