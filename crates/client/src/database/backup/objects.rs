@@ -57,6 +57,9 @@ impl Difference {
                     ObjectRef { class, id: id.clone(), name: name.into() }
                 };
                 match (of(now), of(then)) {
+                    // An upgrade has added this type.
+                    (Some(key), None)
+                        if class.key == keys::RESOURCE_TYPES && resource_schema::find(key.name()).is_some() => {}
                     (Some(key), None) => created_since.push(object(&key)),
                     (None, Some(key)) => missing.push(object(&key)),
                     _ => {}

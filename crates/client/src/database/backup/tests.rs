@@ -261,6 +261,15 @@ fn assert_snapshots_equal(snapshot: &BTreeMap<String, String>, other: &BTreeMap<
 }
 
 #[test]
+fn types_that_an_upgrade_has_added_are_no_difference() {
+    let cluster = populated_cluster();
+    let mut saved = cluster.state.hive().clone();
+    let path = api::keys::Object::ResourceType("Libvirt Domain".into()).path();
+    saved.delete_key(&path, true, cluster.state.wall()).expect("it is built in");
+    assert_eq!(Difference::between(cluster.state.hive(), &saved).check_same_objects(), Ok(()));
+}
+
+#[test]
 fn restore_refuses_reused_name() {
     let mut cluster = populated_cluster();
     let saved = cluster.state.hive().clone();

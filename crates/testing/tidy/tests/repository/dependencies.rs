@@ -24,7 +24,7 @@ const ALLOWED: &[(&str, &[&str])] = &[
     // Clients know the commands and their wire format, but none of the cluster's internals.
     ("proto", &["model", "api"]),
     ("tls", &["model"]),
-    ("quorate-client", &["model", "api", "config-file", "role-planner", "proto", "tls"]),
+    ("quorate-client", &["model", "api", "config-file", "resource-schema", "role-planner", "proto", "tls"]),
     ("systemd", &["os", "model"]),
     ("ocf", &["os", "model", "resource-schema"]),
     ("clusapi", &["os", "model", "proto", "quorate-client", "resource-schema", "systemd"]),
