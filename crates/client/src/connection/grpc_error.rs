@@ -13,6 +13,10 @@ impl Client {
         let code = match status.code() {
             Code::DeadlineExceeded => return self.timeout_refusal(),
             Code::InvalidArgument | Code::OutOfRange | Code::ResourceExhausted => Win32Code::ERROR_INVALID_DATA,
+            Code::Unimplemented if status.message().is_empty() => {
+                let message = "The service is from an earlier release, which lacks this call";
+                return Refusal::new(Win32Code::ERROR_CALL_NOT_IMPLEMENTED, message).next("quorate node list");
+            }
             Code::Unimplemented => Win32Code::ERROR_CALL_NOT_IMPLEMENTED,
             Code::PermissionDenied | Code::Unauthenticated => Win32Code::ERROR_ACCESS_DENIED,
             _ => return self.unavailable(status.message()),

@@ -15,6 +15,7 @@ use model::level::COMPATIBILITY_CHECK;
 use model::{NodeId, Version, secret, shell_word};
 use os::ProgramError;
 use proto::client::{Finding, Severity};
+use resource_schema::ocf::AgentName;
 use resource_schema::types::drbd::DRBD_RESOURCE;
 use resource_schema::types::generic_service::{GENERIC_SERVICE, SERVICE_NAME, wrapper_problem};
 use resource_schema::types::physical_disk::USE_RESERVATIONS;
@@ -55,16 +56,30 @@ pub fn of_cluster(state: &State) -> Vec<Finding> {
     let originals = state.resources_by_name().filter(|id| state.config().resources[id].copy_of.is_none());
     for start in originals.filter_map(|id| state.next_start_spec(id)) {
         found.extend(secret_problem(state, &start).map(|problem| warning("", &start, problem)));
+        if let Ok(Err(refused)) = AgentName::parse(&start.type_name).map(|agent| ocf::check_allowed(&agent)) {
+            found.push(warning(
+                "",
+                &start,
+                (format!("cannot start, because {}", refused.why), properties_command(&start)),
+            ));
+        }
         for (name, _) in start.properties.iter().filter(|(_, value)| value.texts() == [secret::MASK]) {
             let text = format!("has the mask {} as its {name}, which a script has probably copied", secret::MASK);
             found.push(warning("", &start, (text, set_command(&start, &shell_word(&format!("{name}=VALUE"))))));
         }
-        if state.version().level == Version::SECOND.level {
+        if state.version() < Version::THIRD {
             found.extend(change_at_level_3(state, &start).map(|problem| warning("", &start, problem)));
             let programs = [generic_application::TYPE.name, GENERIC_SERVICE, container::TYPE.name, VIRTUAL_MACHINE];
             if programs.contains(&start.type_name.as_str()) || start.is_library_type() {
                 frozen.push(start.resource_name);
             }
+        }
+    }
+    for group in state.config().groups.values().filter(|_| state.version() < Version::THIRD) {
+        if let Some(seconds @ 1..) = group.resiliency_period_s {
+            let text = format!("from level 3 on, group {} waits up to {seconds} s for a silent owner", group.name);
+            let next = format!("quorate group set {} ResiliencyPeriod=0", shell_word(&group.name));
+            found.push(finding(Severity::Warning, "", COMPATIBILITY_CHECK, text, &next));
         }
     }
     if !frozen.is_empty() {

@@ -6,14 +6,50 @@ use crate::outcome::Outcome;
 use crate::render;
 use crate::view::{ClusterView, UpgradePlanView};
 use client::Client;
+use model::flags::DrainFlags;
 use model::level::{COMPATIBILITY_CHECK, RESOURCE_HOST_CHECK};
+use model::{Refusal, Win32Code};
 
 /// Lists what is left of an upgrade. Most of that happens outside the cluster's state, so it is no dry run.
 pub(crate) async fn plan(client: &Client) -> Result<Outcome, Failure> {
-    let (cluster, nodes, findings) = (client.cluster().await?, client.nodes().await?, client.validate().await?);
-    let obstacle = client.clone().planning().check_upgrade().await.err();
-    let view = UpgradePlanView::new(&cluster, &nodes, &findings, obstacle.as_ref());
+    let (cluster, nodes) = (client.cluster().await?, client.nodes().await?);
+    let findings = match client.validate().await {
+        // The plan says that old services check nothing.
+        Err(refusal) if refusal.code == Win32Code::ERROR_CALL_NOT_IMPLEMENTED => Vec::new(),
+        findings => findings?,
+    };
+    // A dry run needs only read access, but the first release has none.
+    let can_plan = nodes.iter().any(|node| node.is_local && node.highest_version != "1");
+    let obstacle = if can_plan { client.clone().planning().check_upgrade().await.err() } else { None };
+    let mut view = UpgradePlanView::new(&cluster, &nodes, &findings, obstacle.as_ref());
+    let (drained, groups) = (view.drained_nodes(), client.groups().await?);
+    for node in drained.iter().filter(|_| can_plan) {
+        view.warnings.extend(
+            drain_warning(client, node)
+                .await
+                .unwrap_or_else(|refusal| Some(format!("the drain of {node} would fail now: {}", refusal.message))),
+        );
+    }
+    if groups.iter().any(|group| group.maintenance && drained.contains(&group.owner)) {
+        view.warnings.push("the restarts also move groups that are in maintenance mode".into());
+    }
     Ok(Outcome::new(view, |view, _| render::upgrade_plan(view)))
+}
+
+/// Names the groups that would not run elsewhere while the node restarts.
+async fn drain_warning(client: &Client, node: &str) -> Result<Option<String>, Refusal> {
+    let dry_run = client.clone().planning();
+    dry_run.drain_node(node, None, DrainFlags::NONE).await?;
+    let is_running = |state: &str| state.ends_with("Online");
+    let stopped = dry_run
+        .plan()
+        .await?
+        .groups
+        .into_iter()
+        .filter(|it| is_running(&it.state_before) && !is_running(&it.state_after));
+    let staying = dry_run.groups().await?.into_iter().filter(|it| it.owner == node && is_running(&it.state));
+    let names = Vec::from_iter(stopped.map(|it| it.name).chain(staying.map(|it| it.name)));
+    Ok((!names.is_empty()).then(|| format!("the restart of {node} interrupts {}", names.join(", "))))
 }
 
 pub(super) async fn run(session: &Session<'_>, check: bool, clear: bool) -> Result<Outcome, Failure> {

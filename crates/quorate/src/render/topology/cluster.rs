@@ -49,7 +49,7 @@ pub(crate) fn upgrade_plan(plan: &UpgradePlanView) -> String {
     let target = format!("version {} at functional level {}", printable(&plan.version), plan.target_level);
     let mut text = String::from_iter(plan.warnings.iter().map(|warning| format!("Warning: {}\n", printable(warning))));
     if plan.steps.is_empty() {
-        return text + &format!("Nothing is left to do: every node runs {target}.\n");
+        return text + &format!("No step is left: every node runs {target}.\n");
     }
     text += &format!("To reach {target}:\n");
     for (index, step) in plan.steps.iter().enumerate() {

@@ -7,6 +7,8 @@ use proto::client::{ClusterView, Finding, NodeView};
 use schemars::JsonSchema;
 use serde::Serialize;
 
+const RESTART: &str = "systemctl restart quorate";
+
 /// Output of `cluster upgrade --plan`.
 #[derive(Serialize, JsonSchema, Debug)]
 pub(crate) struct UpgradePlanView {
@@ -35,6 +37,7 @@ pub(crate) enum Action {
     Start,
     Install,
     Restart,
+    Resume,
     Resolve,
     RaiseLevel,
 }
@@ -46,6 +49,10 @@ fn numbers(version: &str) -> Vec<u32> {
 
 fn highest_level(node: &NodeView) -> Option<u32> {
     numbers(&node.highest_version).first().copied()
+}
+
+fn resume_command(node: &str) -> String {
+    shell::quorate(&["node", "resume", node, "--failback", "immediate"])
 }
 
 impl UpgradePlanView {
@@ -70,12 +77,35 @@ impl UpgradePlanView {
                 .collect(),
             steps: Vec::new(),
         };
-        nodes.iter().for_each(|node| plan.add_node(node, findings));
+        nodes.iter().for_each(|node| plan.add_node(node, findings, nodes.len() == 1));
         plan.add_levels(cluster, obstacle);
-        // A paused node may have been drained for its restart, so it goes first.
-        let is_paused = |name: &String| nodes.iter().any(|node| node.name == *name && node.state == "Paused");
-        plan.steps.sort_by_key(|step| (step.action, !step.node.as_ref().is_some_and(is_paused)));
+        if plan.steps.iter().any(|step| step.action == Action::Install) {
+            plan.warnings.push(
+                "old services do not check what would fail at its next start; plan again before the restarts".into(),
+            );
+        }
+        // A paused node is restarted and resumed first, so that it can take the groups of the others.
+        let paused = Vec::from_iter(nodes.iter().filter(|node| node.state == "Paused").map(|node| node.name.clone()));
+        if plan.steps.iter().any(|step| step.action != Action::Start) {
+            for name in &paused {
+                plan.add(
+                    Action::Resume,
+                    None,
+                    format!("Resume {name}, unless it has to stay paused:"),
+                    &[&resume_command(name)],
+                );
+            }
+        }
+        plan.steps.sort_by_key(|step| match (&step.node, step.action) {
+            (Some(node), Action::Restart) if !paused.contains(node) => (Action::Resume, true),
+            (_, action) => (action, false),
+        });
         plan
+    }
+
+    pub(crate) fn drained_nodes(&self) -> Vec<String> {
+        let drains = self.steps.iter().filter(|step| step.action == Action::Restart && step.commands != [RESTART]);
+        drains.filter_map(|step| step.node.clone()).collect()
     }
 
     fn add(&mut self, action: Action, node: Option<&str>, text: String, commands: &[&str]) {
@@ -83,37 +113,37 @@ impl UpgradePlanView {
         self.steps.push(UpgradeStepView { action, node: node.map(str::to_owned), text, commands });
     }
 
-    fn add_node(&mut self, node: &NodeView, findings: &[Finding]) {
+    fn add_node(&mut self, node: &NodeView, findings: &[Finding], is_alone: bool) {
         let (name, is_paused) = (node.name.as_str(), node.state == "Paused");
         let has = |check: &str| findings.iter().any(|it| it.node == name && it.check == check);
-        if has(REACHABLE_CHECK) || node.state != "Up" && !is_paused {
-            let text = format!("Bring {name} back, or evict it; what it runs is not known until then:");
-            self.add(Action::Start, Some(name), text, &["systemctl start quorate"]);
-        }
         let is_old = highest_level(node).is_some_and(|level| level < self.target_level)
             || !node.version.is_empty() && numbers(&node.version) < numbers(&self.version);
+        // The first release does not answer a validation.
+        if has(REACHABLE_CHECK) && !is_old || node.state != "Up" && !is_paused {
+            let text = format!(
+                "On {name}, which does not answer, start the service; if that fails, see `journalctl -u quorate`:"
+            );
+            self.add(Action::Start, Some(name), text, &["systemctl start quorate"]);
+        }
         if is_old {
-            let text = format!("On {name}, install version {}; a package runs this by itself:", self.version);
+            let text = format!(
+                "On {name}, install the package of version {}. If that does not replace the service, run:",
+                self.version
+            );
             self.add(Action::Install, Some(name), text, &["systemctl reload quorate"]);
         }
-        if is_old || has(RESOURCE_HOST_CHECK) {
-            let (drain, wait) = (
-                shell::quorate(&["node", "drain", name]),
-                shell::quorate(&["wait", &format!("node:{name}"), "--for", "paused"]),
-            );
-            let resume = if is_paused {
-                String::new()
-            } else {
-                shell::quorate(&["node", "resume", name, "--failback", "immediate"])
-            };
-            let text = format!("On {name}, restart the service to replace its old resource host:");
-            self.add(Action::Restart, Some(name), text, &[&drain, "systemctl restart quorate", &wait, &resume]);
+        if !is_old && !has(RESOURCE_HOST_CHECK) {
+            return;
         }
-        if is_paused && self.functional_level < self.target_level {
-            let resume = shell::quorate(&["node", "resume", name]);
-            self.warnings
-                .push(format!("{name} is paused, and takes no groups from other nodes until you run `{resume}`"));
+        let text = format!("On {name}, restart the service to replace its old resource host:");
+        if is_alone {
+            self.warnings.push("the restart of the only node interrupts all groups".into());
+            return self.add(Action::Restart, Some(name), text, &[RESTART]);
         }
+        let drain = shell::quorate(&["node", "drain", name]);
+        let wait = shell::quorate(&["wait", &format!("node:{name}"), "--for", "paused"]);
+        let resume = if is_paused { String::new() } else { resume_command(name) };
+        self.add(Action::Restart, Some(name), text, &[&drain, RESTART, &wait, &resume]);
     }
 
     fn add_levels(&mut self, cluster: &ClusterView, obstacle: Option<&Refusal>) {
@@ -167,7 +197,7 @@ mod tests {
     fn packages_come_before_restarts_and_each_level_is_a_step() {
         let nodes = [node("n1", "Up", PRODUCT_VERSION, LEVEL), node("n2", "Up", "0.1.0", LEVEL - 2)];
         let expected = ["Install n2", "Restart n1", "Restart n2", "RaiseLevel -", "RaiseLevel -"];
-        assert_eq!(steps(LEVEL - 2, &nodes, &[("n1", RESOURCE_HOST_CHECK)]), expected);
+        assert_eq!(steps(LEVEL - 2, &nodes, &[("n1", RESOURCE_HOST_CHECK), ("n2", REACHABLE_CHECK)]), expected);
     }
 
     #[test]
@@ -175,6 +205,20 @@ mod tests {
         let nodes = [node("n1", "Up", PRODUCT_VERSION, LEVEL), node("n2", "Down", "", LEVEL)];
         assert!(steps(LEVEL, &nodes[..1], &[]).is_empty());
         assert_eq!(steps(LEVEL, &nodes, &[("n1", REACHABLE_CHECK)]), ["Start n1", "Start n2"]);
+    }
+
+    #[test]
+    fn paused_node_is_resumed_before_another_is_drained() {
+        let nodes = [node("n1", "Up", PRODUCT_VERSION, LEVEL), node("n2", "Paused", PRODUCT_VERSION, LEVEL)];
+        let old_hosts = [("n1", RESOURCE_HOST_CHECK), ("n2", RESOURCE_HOST_CHECK)];
+        assert_eq!(steps(LEVEL, &nodes, &old_hosts), ["Restart n2", "Resume -", "Restart n1"]);
+        assert!(steps(LEVEL, &nodes, &[]).is_empty());
+    }
+
+    #[test]
+    fn only_node_is_not_drained() {
+        let plan = UpgradePlanView::new(&ClusterView::default(), &[node("n1", "Up", "0.1.0", 1)], &[], None);
+        assert_eq!(plan.steps[1].commands, [RESTART]);
     }
 
     #[test]
