@@ -33,7 +33,12 @@ const SETUP: &[(&str, Before, &str)] = &[
     ),
     ("docs/agents.md", Before::Text, "quorate group offline DB"),
     ("docs/copies.md", Before::Examples, SLEEPERS),
-    ("docs/events.md", Before::Text, "quorate cluster backup saved"),
+    (
+        "docs/events.md",
+        Before::Text,
+        "quorate cluster backup saved; quorate cluster update --command true
+        quorate task create yearly --schedule '0 0 1 7 *' --command true",
+    ),
     ("docs/file-shares.md", Before::Text, "quorate resource create Home-new --group Home --type 'File Share'"),
     (
         "docs/groups.md",
@@ -52,7 +57,7 @@ const SETUP: &[(&str, Before, &str)] = &[
     (
         "docs/tasks.md",
         Before::Text,
-        "echo sesame >password; touch node.key
+        "echo sesame >password; touch node.key; quorate group online Web
         quorate node list | awk '/ Paused / { print $1 }' | xargs -rn1 quorate node resume",
     ),
 ];
@@ -97,6 +102,7 @@ const PLACEHOLDERS: &[(&str, &str)] = &[
     ("NODE", "n2"),
     ("RESOURCE", "web"),
     ("RESOURCE@NODE", "web"),
+    ("TASK", "yearly"),
 ];
 
 /// Examples that would start something that these machines lack, each with an option that prevents the start.
