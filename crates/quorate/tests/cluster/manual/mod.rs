@@ -36,7 +36,7 @@ const SETUP: &[(&str, Before, &str)] = &[
     (
         "docs/events.md",
         Before::Text,
-        "quorate cluster backup saved; quorate cluster update --command true
+        "quorate cluster backup saved; quorate cluster update --command true --nodes n1
         quorate task create yearly --schedule '0 0 1 7 *' --command true",
     ),
     ("docs/file-shares.md", Before::Text, "quorate resource create Home-new --group Home --type 'File Share'"),
@@ -110,6 +110,7 @@ const NOT_STARTED: &[(&str, &str, &str)] = &[
     ("docs/applications.md", "group online DB", " --plan"),
     ("docs/applications.md", "group online Proxy", " --plan"),
     ("docs/applications.md", "group online Cache", " --plan"),
+    ("docs/fencing.md", "cluster watchdog on", " --plan"),
     ("docs/file-shares.md", "role create file-server", " --offline"),
     ("docs/file-shares.md", "online Files-Old", " --plan"),
     ("docs/networks.md", "dns set --server", " --help"),
