@@ -39,6 +39,7 @@ const SETUP: &[(&str, Before, &str)] = &[
         "quorate cluster backup saved; quorate cluster update --command true --nodes n1
         quorate task create yearly --schedule '0 0 1 7 *' --command true",
     ),
+    ("docs/fencing.md", Before::Text, SLEEPERS),
     ("docs/file-shares.md", Before::Text, "quorate resource create Home-new --group Home --type 'File Share'"),
     (
         "docs/groups.md",
