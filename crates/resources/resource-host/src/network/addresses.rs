@@ -29,7 +29,7 @@ use std::path::{Path, PathBuf};
 use std::rc::Rc;
 use std::time::Duration;
 use tokio::sync::{broadcast, oneshot};
-use tokio::task::{spawn_blocking, spawn_local, yield_now};
+use tokio::task::{spawn_blocking, spawn_local};
 use tokio::time::{Instant, sleep};
 
 /// Number of interface changes buffered for each address. A receiver that falls further behind rereads the interfaces.
@@ -172,23 +172,19 @@ impl AttemptAddresses {
 
     /// Adds an address that no other attempt on this host uses.
     async fn add_unclaimed(&self, request: AddressSpec) -> Result<Box<dyn ServedAddress>, Failure> {
+        self.host.keeper.load_gates().await.map_err(|error| kernel_failure("the gates cannot be loaded", &error))?;
         let changes =
             self.host.changes().map_err(|error| kernel_failure("the interfaces cannot be watched", &error))?;
         let held = self.host.held();
         let (state_dir, timeout) = (self.host.state_dir.clone(), self.probe_timeout);
-        // The probe mostly waits, and so do the clients.
-        let probing = with_probe(move |probe_slot| prepare(&request, &held, &state_dir, timeout, probe_slot));
-        let (prepared, loaded) = tokio::join!(probing, self.host.keeper.load_gates());
-        loaded.map_err(|error| kernel_failure("the gates cannot be loaded", &error))?;
-        let (interface, address) = prepared?;
+        let (interface, address) =
+            with_probe(move |probe_slot| prepare(&request, &held, &state_dir, timeout, probe_slot)).await?;
         self.claimed.borrow_mut().insert(address.ip(), Some(address));
         let form = self.host.keeper.add_address(address).await.map_err(|error| add_failure(&address, &error))?;
         let description = format!("{}/{} on {}, gate: {form}", address.ip(), address.subnet.prefix, interface.name);
         self.host.names.add_served(address.ip(), self.resource);
         let mut active = ActiveAddress::new(Rc::clone(&self.host), address, interface, changes, description);
         active.announce()?;
-        // Send the first announcement before the report, which keeps all nodes busy.
-        yield_now().await;
         Ok(Box::new(active))
     }
 }
