@@ -4,7 +4,7 @@
 #[allow(dead_code, reason = "the places are tried elsewhere")]
 #[path = "../../../daemon/witness/tests/places/kinds.rs"]
 mod kinds;
-use crate::support::{DEADLINE, Services, bootstrap_with_short_lease, wait_until};
+use crate::support::{DEADLINE, Services, bootstrap, bootstrap_with_short_lease, wait_until};
 use lab::quorate::witness_is_free;
 use serde_json::Value as Json;
 use std::path::Path;
@@ -52,7 +52,25 @@ fn witness_lets_either_node_fail_in_turn() {
         services.json(left, &["db", "set", "Kept", "Lost", &lost.to_string()]);
         services.node(lost).start();
         services.wait_all_up();
-        wait_for_free_witness(share.path());
+        services.json(lost, &["wait"]);
+    }
+}
+
+#[test]
+fn held_witness_vote_is_a_problem_on_both_nodes() {
+    let (dir, share) = (tempfile::tempdir().unwrap(), tempfile::tempdir().unwrap());
+    // With the long lease, the vote is not returned during the test.
+    let mut services = bootstrap(dir.path(), 2);
+    set_up_witness(share.path(), &services);
+    services.node(2).kill_all();
+    wait_until("n1 holds the vote", DEADLINE, || (!witness_is_free(share.path())).then_some(()));
+    services.node(2).start();
+    for via in [2, 1] {
+        wait_until("the held vote is reported", DEADLINE, || {
+            let (status, quorum) = (services.try_json(via, &["status"])?, services.try_json(via, &["quorum", "show"])?);
+            let is_problem = status["problems"].to_string().contains("n1: it has not returned the witness's vote");
+            (is_problem && status["losses_left"] == 0 && quorum["decisive"] == Json::from(["n1"])).then_some(())
+        });
     }
 }
 

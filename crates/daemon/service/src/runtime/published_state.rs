@@ -118,7 +118,7 @@ pub fn channel(initial: PublishedState) -> (Publisher, StateReader) {
 impl Publisher {
     /// Returns false if something that readers need has changed, apart from the state.
     pub fn has_status_of(&self, node: &Node) -> bool {
-        let leadership = |status: &Status| (status.term, status.role, status.leader);
+        let leadership = |status: &Status| (status.term, status.role, status.leader, status.extra.vote);
         let last = self.0.borrow();
         leadership(&last.status) == leadership(node.status())
             && last.handing_over == node.is_handing_over()

@@ -71,7 +71,6 @@ fn failed_check(check: bool, is_healthy: bool) -> Option<Failure> {
 async fn fetch_overview(client: &Client) -> Result<Overview, Refusal> {
     let cluster = client.cluster().await?;
     let faults = client.health_faults().await?.into_iter();
-    let found = tokio::time::timeout(VALIDATION_TIMEOUT, client.validate_recently()).await;
     Ok(Overview {
         quorum: cluster.quorum,
         nodes: client.nodes().await?,
@@ -86,8 +85,13 @@ async fn fetch_overview(client: &Client) -> Result<Overview, Refusal> {
         },
         time: cluster.time.clone(),
         cluster,
-        findings: findings_or_warning(found.ok()),
+        // The findings come last, so that they cover a node that has just returned.
+        findings: recent_findings(client).await,
     })
+}
+
+pub(crate) async fn recent_findings(client: &Client) -> Vec<Finding> {
+    findings_or_warning(tokio::time::timeout(VALIDATION_TIMEOUT, client.validate_recently()).await.ok())
 }
 
 /// Turns a validation that has failed, or timed out (`None`), into a finding of its own. It does not fail

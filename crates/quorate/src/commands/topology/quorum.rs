@@ -2,6 +2,7 @@
 
 use super::super::Session;
 use crate::args::topology::quorum::{QuorumCommand as Arguments, Witness};
+use crate::commands::monitoring::status::recent_findings;
 use crate::commands::storage::disk;
 use crate::exit_status::Failure;
 use crate::input::cloud_witness::parse_cloud_witness;
@@ -26,10 +27,11 @@ pub(crate) async fn run(session: &Session<'_>, command: Arguments) -> Result<Out
     match command {
         Arguments::Force { .. } => unreachable!("it needs no cluster"),
         Arguments::Show => {
-            let view = {
-                let cluster = client.cluster().await?;
-                QuorumView::new(&cluster, cluster.quorum, &client.nodes().await?)
-            };
+            let cluster = client.cluster().await?;
+            let mut view = QuorumView::new(&cluster, cluster.quorum, &client.nodes().await?);
+            if view.quorum && view.witness.is_some() && view.losses_left == 1 {
+                view = view.with_findings(&recent_findings(client).await);
+            }
             Ok(Outcome::new(view, |view, page| render::quorum_page(page, view)))
         }
         Arguments::Set(Witness { file_share: Some(directory), .. }) => {

@@ -79,7 +79,8 @@ pub(crate) struct Held {
 
 impl OverviewView {
     pub(crate) fn new(service: StatusView, overview: Overview) -> OverviewView {
-        let votes = QuorumView::new(&overview.cluster, overview.quorum, &overview.nodes);
+        let votes =
+            QuorumView::new(&overview.cluster, overview.quorum, &overview.nodes).with_findings(&overview.findings);
         let problems = problems(&overview);
         OverviewView {
             quorum: votes.quorum,
@@ -183,6 +184,7 @@ impl Problem {
     pub(crate) fn of_finding(finding: &wire::Finding) -> Option<Problem> {
         let is_degraded = match finding.check.as_str() {
             "witness" | "terminate" | model::watchdog::CHECK => finding.severity() == wire::Severity::Error,
+            service::WITNESS_VOTE_CHECK => true,
             check => ["interface", "flapping", "node check", "replica", "task", "backup"].contains(&check),
         };
         let text =

@@ -56,6 +56,15 @@ impl QuorumView {
         ))
     }
 
+    /// Accounts for a node that holds the witness's vote, which would be lost with it.
+    pub(crate) fn with_findings(mut self, findings: &[wire::Finding]) -> QuorumView {
+        let holder = findings.iter().find(|finding| finding.check == service::WITNESS_VOTE_CHECK);
+        if let Some(holder) = holder.filter(|_| self.decisive.is_empty()) {
+            (self.losses_left, self.decisive) = (0, vec![holder.node.clone()]);
+        }
+        self
+    }
+
     pub(crate) fn new(cluster: &wire::ClusterView, quorum: bool, nodes: &[wire::NodeView]) -> QuorumView {
         let is_present = |node: &&&wire::NodeView| match quorum {
             true => matches!(node.state(), NodeState::Up | NodeState::Paused),
