@@ -50,7 +50,10 @@ upgrade_with() {
     on n1 quorate cluster upgrade --plan
     expect_steps "install restart restart raise_level"
     on n2 "$@" || wrong "n2 is not upgraded"
+    on n1 quorate cluster maintenance on
     expect_steps "restart restart raise_level"
+    [[ $plan == *"in maintenance mode"* ]] || wrong "the plan does not warn of maintenance mode: $plan"
+    on n1 quorate cluster maintenance off
     kill $client
     sort "$logs/requests" | uniq --count
     [ "$(sort --unique "$logs/requests")" = served ] || wrong "requests have failed"

@@ -5,9 +5,10 @@ use crate::exit_status::Failure;
 use crate::outcome::Outcome;
 use crate::render;
 use crate::view::{ClusterView, UpgradePlanView};
-use client::Client;
+use api::keys::MAINTENANCE_MODE;
+use client::{Client, Object, PropertyScope};
 use model::flags::DrainFlags;
-use model::level::{COMPATIBILITY_CHECK, RESOURCE_HOST_CHECK};
+use model::level::RESOURCE_HOST_CHECK;
 use model::{Refusal, Win32Code};
 
 /// Lists what is left of an upgrade. Most of that happens outside the cluster's state, so it is no dry run.
@@ -30,7 +31,9 @@ pub(crate) async fn plan(client: &Client) -> Result<Outcome, Failure> {
                 .unwrap_or_else(|refusal| Some(format!("the drain of {node} would fail now: {}", refusal.message))),
         );
     }
-    if groups.iter().any(|group| group.maintenance && drained.contains(&group.owner)) {
+    let properties = client.properties(Object::Cluster, PropertyScope::Common).await?;
+    let all_in_maintenance = properties.iter().any(|it| it.name == MAINTENANCE_MODE && it.value != it.default_value);
+    if groups.iter().any(|group| (all_in_maintenance || group.maintenance) && drained.contains(&group.owner)) {
         view.warnings.push("the restarts also move groups that are in maintenance mode".into());
     }
     Ok(Outcome::new(view, |view, _| render::upgrade_plan(view)))
@@ -86,8 +89,7 @@ async fn warn_of_incompatibilities(session: &Session<'_>) {
         session.output.warn(&format!("What the upgrade changes was not checked: {}", refusal.message));
         Vec::new()
     });
-    for found in findings.iter().filter(|found| found.check == COMPATIBILITY_CHECK) {
-        let node = if found.node.is_empty() { String::new() } else { format!("{}: ", found.node) };
-        session.output.warn(&format!("{node}{}", found.text));
+    for warning in UpgradePlanView::incompatibilities(&findings) {
+        session.output.warn(&warning);
     }
 }

@@ -2,7 +2,7 @@
 
 use crate::shell;
 use model::level::{COMPATIBILITY_CHECK, REACHABLE_CHECK, RESOURCE_HOST_CHECK, SUPPORTED_VERSIONS};
-use model::{PRODUCT_VERSION, Refusal};
+use model::{PRODUCT_VERSION, Refusal, Win32Code};
 use proto::client::{ClusterView, Finding, NodeView};
 use schemars::JsonSchema;
 use serde::Serialize;
@@ -64,7 +64,6 @@ impl UpgradePlanView {
         obstacle: Option<&Refusal>,
     ) -> Self {
         let versions = nodes.iter().map(|node| node.version.as_str()).chain([PRODUCT_VERSION]);
-        let warnings = findings.iter().filter(|it| it.check == COMPATIBILITY_CHECK);
         let mut plan = UpgradePlanView {
             version: versions.max_by_key(|version| numbers(version)).unwrap_or_default().to_owned(),
             functional_level: cluster.functional_level,
@@ -72,9 +71,7 @@ impl UpgradePlanView {
                 .iter()
                 .filter_map(highest_level)
                 .fold(SUPPORTED_VERSIONS.highest.level.into(), u32::max),
-            warnings: warnings
-                .map(|it| if it.node.is_empty() { it.text.clone() } else { format!("{}: {}", it.node, it.text) })
-                .collect(),
+            warnings: Self::incompatibilities(findings),
             steps: Vec::new(),
         };
         nodes.iter().for_each(|node| plan.add_node(node, findings, nodes.len() == 1));
@@ -103,6 +100,11 @@ impl UpgradePlanView {
         plan
     }
 
+    pub(crate) fn incompatibilities(findings: &[Finding]) -> Vec<String> {
+        let found = findings.iter().filter(|it| it.check == COMPATIBILITY_CHECK);
+        found.map(|it| if it.node.is_empty() { it.text.clone() } else { format!("{}: {}", it.node, it.text) }).collect()
+    }
+
     pub(crate) fn drained_nodes(&self) -> Vec<String> {
         let drains = self.steps.iter().filter(|step| step.action == Action::Restart && step.commands != [RESTART]);
         drains.filter_map(|step| step.node.clone()).collect()
@@ -119,7 +121,7 @@ impl UpgradePlanView {
         let is_old = highest_level(node).is_some_and(|level| level < self.target_level)
             || !node.version.is_empty() && numbers(&node.version) < numbers(&self.version);
         // The first release does not answer a validation.
-        if has(REACHABLE_CHECK) && !is_old || node.state != "Up" && !is_paused {
+        if has(REACHABLE_CHECK) && highest_level(node) != Some(1) || node.state != "Up" && !is_paused {
             let text = format!(
                 "On {name}, which does not answer, start the service; if that fails, see `journalctl -u quorate`:"
             );
@@ -155,8 +157,11 @@ impl UpgradePlanView {
                 &["quorate cluster upgrade --clear"],
             );
         }
-        // Without a target, the obstacle is the old nodes, which have their own steps.
-        if let Some(obstacle) = obstacle.filter(|_| cluster.upgrade_target > self.functional_level) {
+        // Old nodes have their own steps.
+        let obstacle = obstacle.filter(|it| {
+            cluster.upgrade_target != 0 || it.code != Win32Code::ERROR_CLUSTER_UPGRADE_INCOMPATIBLE_VERSIONS
+        });
+        if let Some(obstacle) = obstacle.filter(|_| self.target_level > self.functional_level) {
             self.add(Action::Resolve, None, obstacle.message.clone(), &[&obstacle.next]);
         }
         for level in self.functional_level + 1..=self.target_level {
@@ -197,7 +202,7 @@ mod tests {
     fn packages_come_before_restarts_and_each_level_is_a_step() {
         let nodes = [node("n1", "Up", PRODUCT_VERSION, LEVEL), node("n2", "Up", "0.1.0", LEVEL - 2)];
         let expected = ["Install n2", "Restart n1", "Restart n2", "RaiseLevel -", "RaiseLevel -"];
-        assert_eq!(steps(LEVEL - 2, &nodes, &[("n1", RESOURCE_HOST_CHECK), ("n2", REACHABLE_CHECK)]), expected);
+        assert_eq!(steps(LEVEL - 2, &nodes, &[("n1", RESOURCE_HOST_CHECK)]), expected);
     }
 
     #[test]
@@ -205,6 +210,24 @@ mod tests {
         let nodes = [node("n1", "Up", PRODUCT_VERSION, LEVEL), node("n2", "Down", "", LEVEL)];
         assert!(steps(LEVEL, &nodes[..1], &[]).is_empty());
         assert_eq!(steps(LEVEL, &nodes, &[("n1", REACHABLE_CHECK)]), ["Start n1", "Start n2"]);
+    }
+
+    #[test]
+    fn only_the_first_release_may_be_silent() {
+        let first_step =
+            |level| steps(level, &[node("n1", "Up", "0.1.0", level)], &[("n1", REACHABLE_CHECK)]).remove(0);
+        assert_eq!([1, 2, 3].map(first_step), ["Install n1", "Start n1", "Start n1"]);
+    }
+
+    #[test]
+    fn failed_check_is_a_step_in_a_mixed_cluster() {
+        let nodes = [node("n1", "Up", PRODUCT_VERSION, LEVEL), node("n2", "Up", "0.1.0", LEVEL - 1)];
+        let is_step = |code| {
+            let plan = UpgradePlanView::new(&ClusterView::default(), &nodes, &[], Some(&Refusal::new(code, "No")));
+            plan.steps.iter().any(|step| step.action == Action::Resolve)
+        };
+        assert!(is_step(Win32Code::ERROR_TIMEOUT));
+        assert!(!is_step(Win32Code::ERROR_CLUSTER_UPGRADE_INCOMPATIBLE_VERSIONS));
     }
 
     #[test]
