@@ -39,7 +39,10 @@ fi
 %preun
 # Before removal, but not before an upgrade, the service stops cleanly so that other nodes take over its groups.
 if [ "$1" = 0 ]; then
-    [ ! -d /run/systemd/system ] || systemctl stop quorate || :
+    [ ! -d /run/systemd/system ] || systemctl stop quorate || [ "$(systemctl is-active quorate)" = inactive ] || {
+        echo "quorate: the package stays, because the service has not stopped; see: systemctl status quorate" >&2
+        exit 1
+    }
     systemctl --quiet disable quorate || :
 fi
 
