@@ -59,7 +59,8 @@ function verdict({ losses_left: left }, problems) {
         'p',
         { class: 'verdict', 'data-tone': problems === 0 ? 'good' : 'bad' },
         h('strong', null, `${headline}. `),
-        margin,
+        // The count of votes overlooks a witness that is broken or whose vote is held.
+        (left === 0 || cluster.degraded.length === 0) && margin,
     );
 }
 
