@@ -86,8 +86,11 @@ fn second_vote_breaks_tie_without_witness() {
             name.trim_start_matches('n').parse::<u32>().ok()
         })
     };
-    let tie_breaker = second_vote_holder(&services, 1);
     services.bring_sleeper_online(GROUP);
+    let tie_breaker = group(&services, 1).unwrap()["owner_id"].as_u64().unwrap() as u32;
+    wait_until("the second vote has followed the group", DEADLINE, || {
+        (second_vote_holder(&services, tie_breaker) == tie_breaker).then_some(())
+    });
     let other = 3 - tie_breaker;
     services.node(other).kill_all();
     wait_online_at(&services, tie_breaker);

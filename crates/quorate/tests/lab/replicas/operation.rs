@@ -74,10 +74,13 @@ fn existing_data_is_adopted_and_foreign_data_is_never_deleted() {
 fn replica_whose_log_is_gone_is_copied_again() {
     let Some(it) = Fixture::with_database(3, "Settings=wal_keep_size=0,max_slot_wal_keep_size=32MB") else { return };
     it.sh("n1", "quorate group offline DB-replica@n3");
+    // With so little log, the first copies of n2 and n3 can invalidate each other's slots.
+    let copies = || it.sh("n1", "quorate events | grep -c 'n3 takes a base backup'").parse::<u32>().unwrap();
+    let before = copies();
     it.sh("n1", "for i in 1 2 3 4 5 6; do sql \"create table t$i (); select pg_switch_wal()\"; sql checkpoint; done");
     it.sh("n1", "quorate group online DB-replica@n3");
     it.healthy();
-    assert_eq!(it.sh("n1", "quorate events | grep -c 'n3 takes a base backup'"), "2");
+    assert_eq!(copies(), before + 1);
 }
 
 #[test]
