@@ -141,6 +141,10 @@ pub async fn of_this_node(published: &PublishedState, me: NodeId, listening: Soc
     }
     let mut found = Vec::from_iter(checks.join_all().await.into_iter().flatten());
     found.sort_by(|a, b| a.text.cmp(&b.text));
+    if let Err(why) = check_installed_program(state).await {
+        let text = format!("its service may not start again with the installed program: {why}");
+        found.push(finding(Severity::Warning, &node, COMPATIBILITY_CHECK, text, "quorate --version"));
+    }
     let registered = state.config().nodes.get(&me).and_then(|node| node.address.parse::<SocketAddr>().ok());
     if let Some(registered) =
         registered.filter(|it| is_address_mismatch(*it, listening) && state.config().nodes.len() > 1)
@@ -152,6 +156,16 @@ pub async fn of_this_node(published: &PublishedState, me: NodeId, listening: Soc
         found.push(finding(Severity::Warning, &node, COMPATIBILITY_CHECK, text, "quorate serve --help"));
     }
     found
+}
+
+/// Checks a program that has been installed since the service started, as after a refused hand-over.
+async fn check_installed_program(state: &State) -> std::io::Result<()> {
+    let installed = resource_host::installed_program()?;
+    if installed == std::env::current_exe()? {
+        return Ok(());
+    }
+    let versions = tokio::task::spawn_blocking(move || resource_host::versions::query(&installed)).await??;
+    state.check_runnable(versions.levels).map_err(|why| std::io::Error::other(why.to_string()))
 }
 
 fn unchecked(why: impl std::fmt::Display) -> Problem {

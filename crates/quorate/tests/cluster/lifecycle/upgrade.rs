@@ -154,6 +154,9 @@ fn new_binary_takes_over_and_invalid_binary_is_refused() {
     replace(Path::new("/bin/true"));
     let refusal = services.refused(node, &["node", "hand-over"]);
     assert_eq!(refusal["code"], 1306, "{refusal}");
+    assert!(!refusal.to_string().contains("systemctl restart"), "{refusal}");
+    let plan = services.json(3 - node, &["cluster", "upgrade", "--plan"]);
+    assert!(plan["warnings"].to_string().contains("may not start again"), "{plan}");
     assert_eq!(number(&services.json(node, &["status"])["hand_overs"]), 0);
     assert_never_restarted(&record);
 

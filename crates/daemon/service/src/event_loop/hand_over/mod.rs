@@ -93,6 +93,7 @@ impl EventLoop {
         }
         let versions = match result {
             Ok(versions) => versions,
+            Err(ProbeError::Query(error)) => return self.refuse_hand_over(unusable_refusal(&error)),
             Err(error) => return self.refuse_hand_over(incompatible_refusal(&error)),
         };
         match self.node.state().check_runnable(versions) {
@@ -101,7 +102,7 @@ impl EventLoop {
                 tracing::info!(program = %self.loop_state.hand_over.program.display(), "the service is to be replaced by this program");
                 self.node.handle(now, Input::HandOver { lease_ms });
             }
-            Err(reason) => self.refuse_hand_over(incompatible_refusal(&reason)),
+            Err(reason) => self.refuse_hand_over(unusable_refusal(&reason)),
         }
     }
 
@@ -247,6 +248,14 @@ fn probe_program(program: &std::path::Path, protocol: u32, events: &EventSender)
 fn stopping_refusal() -> Refusal {
     let message = "The service was asked to stop, so it is not replaced by another program";
     Refusal::new(Win32Code::ERROR_INVALID_STATE, message).next("systemctl start quorate")
+}
+
+fn unusable_refusal(reason: &dyn std::fmt::Display) -> Refusal {
+    let message = format!(
+        "The service cannot be replaced by the installed program: {reason}. Resources keep running under the \
+         current program, but a restart may leave this node down"
+    );
+    Refusal::new(Win32Code::ERROR_REVISION_MISMATCH, message).next("quorate --version")
 }
 
 fn incompatible_refusal(reason: &dyn std::fmt::Display) -> Refusal {
