@@ -2,7 +2,7 @@
 //! separate object, created only if it does not exist. No version is overwritten or deleted.
 
 use crate::encoding::{COMMITTED, Owner, apply_committed, decode, encode, encode_committed};
-use crate::{WitnessStore, WitnessStoreError};
+use crate::{WitnessStore, WitnessStoreError, run_on};
 use consensus::io::{LogEnd, Record};
 use futures_util::TryStreamExt;
 use futures_util::future::{join, try_join};
@@ -93,6 +93,18 @@ impl Cloud {
         Ok(Cloud { owner: Owner { cluster, number }, store, directory, runtime, cache })
     }
 
+    /// Runs requests about `path`, and waits for their result.
+    fn request<T: Send + 'static, F>(
+        &self,
+        path: &Path,
+        send: impl FnOnce(Cloud, Path) -> F,
+    ) -> Result<T, WitnessStoreError>
+    where
+        F: Future<Output = Result<T, Error>> + Send + 'static,
+    {
+        run_on(&self.runtime, send(self.clone(), path.clone()))?.map_err(|error| store_error(path, &error))
+    }
+
     fn cache(&self) -> MutexGuard<'_, Cache> {
         self.cache.lock().unwrap_or_else(PoisonError::into_inner)
     }
@@ -165,7 +177,7 @@ impl Cloud {
             return Ok(record);
         }
         let path = self.path(version);
-        let text = self.runtime.block_on(self.read_object(&path)).map_err(|error| store_error(&path, &error))?;
+        let text = self.request(&path, |cloud, path| async move { cloud.read_object(&path).await })?;
         decode(self.owner, version, &text)
     }
 }
@@ -254,8 +266,9 @@ fn store_error(path: &Path, error: &Error) -> WitnessStoreError {
 impl WitnessStore for Cloud {
     fn read(&mut self) -> Result<Option<(u64, Record)>, WitnessStoreError> {
         self.cache().read = None;
-        let found = self.runtime.block_on(try_join(self.latest_text(), self.committed_text()));
-        let (latest, committed) = found.map_err(|error| store_error(&self.directory, &error))?;
+        let (latest, committed) = self.request(&self.directory, |cloud, _| async move {
+            try_join(cloud.latest_text(), cloud.committed_text()).await
+        })?;
         let Some((version, text)) = latest else { return Ok(None) };
         let record = decode(self.owner, version, &text)?;
         *self.cache() = Cache { version, read: Some((record, Instant::now())) };
@@ -269,20 +282,19 @@ impl WitnessStore for Cloud {
         }
         *self.cache() = Cache { version, read: None };
         let (path, text) = (self.path(version), encode(self.owner, version, record));
-        self.runtime.block_on(self.create(&path, &text)).map_err(|error| store_error(&path, &error))
+        self.request(&path, |cloud, path| async move { cloud.create(&path, &text).await })
     }
 
     fn advance(&mut self, committed: LogEnd) -> Result<(), WitnessStoreError> {
         let path = self.directory.clone().join(COMMITTED);
-        let written = self.runtime.block_on(self.store.put(&path, encode_committed(self.owner, committed).into()));
-        written.map(drop).map_err(|error| store_error(&path, &error))
+        let text = encode_committed(self.owner, committed);
+        self.request(&path, |cloud, path| async move { cloud.store.put(&path, text.into()).await.map(drop) })
     }
 
     fn check_exclusive_create(&mut self) -> Result<(), WitnessStoreError> {
         let path = self.directory.clone().join(CHECK_OBJECT);
-        let create = || {
-            self.runtime.block_on(self.put_if_absent(&path, CHECK_OBJECT)).map_err(|error| store_error(&path, &error))
-        };
+        let create =
+            || self.request(&path, |cloud, path| async move { cloud.put_if_absent(&path, CHECK_OBJECT).await });
         match create()? && create()? {
             true => Err(WitnessStoreError::new(
                 "the same object can be created twice there: the service ignores If-None-Match",

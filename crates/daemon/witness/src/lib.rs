@@ -5,11 +5,13 @@
 //! Start reading at [`WitnessStore`], then [`FileShare`], [`Cloud`] and [`SharedDisk`]. `encoding` defines the format
 //! of a record.
 
+mod blocking;
 mod cloud;
 mod encoding;
 mod file_share;
 mod shared_disk;
 
+pub use blocking::run_on;
 pub use cloud::{Bucket, Cloud, Provider, Secret};
 pub use file_share::FileShare;
 pub use shared_disk::SharedDisk;

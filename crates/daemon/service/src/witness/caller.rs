@@ -47,7 +47,8 @@ impl WitnessCaller {
         let answer = execute(&mut store, call.request)?;
         if call.request == WitnessRequest::Find && answer != WitnessResponse::Missing {
             let request = FindWitnessRequest { number: call.witness.storage, resource: String::new() };
-            self.witnesses.runtime.block_on(confirm(&self.router, self.me, &request))?;
+            let (router, me) = (self.router.clone(), self.me);
+            witness::run_on(&self.witnesses.runtime, async move { confirm(&router, me, &request).await })??;
         }
         Ok(answer)
     }

@@ -7,16 +7,19 @@ use lab::fake_s3::{self, FakeBucket};
 use std::net::TcpListener;
 use witness::{Bucket, Cloud, Provider, Secret, execute};
 
+fn bucket_at(listener: &TcpListener) -> Bucket {
+    let endpoint = format!("http://{}", listener.local_addr().unwrap());
+    let (account, name, region, secret) = ("id".into(), fake_s3::NAME.into(), "here".into(), Secret::Key("key".into()));
+    Bucket { provider: Provider::S3, account, name, endpoint, region, secret }
+}
+
 /// Starts a fake bucket and creates a witness in it.
 fn start() -> (Cloud, FakeBucket) {
     let listener = TcpListener::bind("127.0.0.1:0").unwrap();
-    let endpoint = format!("http://{}", listener.local_addr().unwrap());
+    let mut store = Cloud::new(&bucket_at(&listener), Kind::CLUSTER, 1, runtime()).unwrap();
     let server = FakeBucket::default();
     let served = server.clone();
     std::thread::spawn(move || served.serve(&listener));
-    let (account, name, region, secret) = ("id".into(), fake_s3::NAME.into(), "here".into(), Secret::Key("key".into()));
-    let bucket = Bucket { provider: Provider::S3, account, name, endpoint, region, secret };
-    let mut store = Cloud::new(&bucket, Kind::CLUSTER, 1, runtime()).unwrap();
     execute(&mut store, WitnessRequest::Create(Record::default())).unwrap();
     (store, server)
 }
@@ -55,4 +58,14 @@ fn cached_record_is_replaced_with_one_request() {
         server.behavior().requests == 1
     });
     assert!(used_cache);
+}
+
+#[test]
+fn shutdown_fails_pending_and_later_requests_without_a_panic() {
+    let (silent, runtime) = (TcpListener::bind("127.0.0.1:0").unwrap(), tokio::runtime::Runtime::new().unwrap());
+    let mut store = Cloud::new(&bucket_at(&silent), Kind::CLUSTER, 1, runtime.handle().clone()).unwrap();
+    let caller = std::thread::spawn(move || [(); 2].map(|()| execute(&mut store, WitnessRequest::Read).is_err()));
+    let _pending = silent.accept().unwrap();
+    drop(runtime);
+    assert_eq!(caller.join().unwrap(), [true, true]);
 }
