@@ -164,7 +164,14 @@ fn remove_addresses(state_dir: &Path) -> io::Result<()> {
         return Ok(());
     }
     journal::remove_recorded(state_dir)?;
-    gate::remove_leftovers(&gate_name(state_dir))?;
+    let deadline = Instant::now() + CLEANUP_TIMEOUT;
+    while let Err(error) = gate::remove_leftovers(&gate_name(state_dir)) {
+        // An exiting host loses the environment by which it is found before it closes the socket that owns its gates.
+        if error.kind() != io::ErrorKind::PermissionDenied || Instant::now() >= deadline {
+            return Err(error);
+        }
+        sleep(POLL_INTERVAL);
+    }
     journal::clear(state_dir)
 }
 
