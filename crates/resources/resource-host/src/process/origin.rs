@@ -17,6 +17,8 @@ pub enum Origin {
     UnknownResource,
     /// A user at a terminal.
     Terminal,
+    /// The process has exited meanwhile, so it uses nothing.
+    Exited,
     /// Anything else, which includes what a resource has started through systemd or another daemon, and a process that
     /// cannot be read.
     Other,
@@ -36,7 +38,11 @@ pub fn origin_of(pid: i32) -> Origin {
     }
     // A container can have a terminal without a user.
     let namespace = |process: &str| fs::read_link(format!("/proc/{process}/ns/mnt")).ok();
-    let has_terminal = matches!(os::process::stat(pid), Ok(Some(process)) if process.has_terminal);
+    let has_terminal = match os::process::stat(pid) {
+        Ok(Some(process)) if !process.exited => process.has_terminal,
+        Ok(_) => return Origin::Exited,
+        Err(_) => false,
+    };
     let is_user = has_terminal && namespace(&pid.to_string()) == namespace("self");
     if is_user { Origin::Terminal } else { Origin::Other }
 }
@@ -75,5 +81,12 @@ mod tests {
         child.stdout.take().unwrap().read_exact(&mut [0]).unwrap();
         assert_eq!(origin_of(child.id().cast_signed()), Origin::Resource(ResourceId(ID.parse().unwrap())));
         child.wait().unwrap();
+    }
+
+    #[test]
+    fn process_that_has_exited_is_no_outsider() {
+        let mut child = Command::new("true").spawn().unwrap();
+        child.wait().unwrap();
+        assert_eq!(origin_of(child.id().cast_signed()), Origin::Exited);
     }
 }

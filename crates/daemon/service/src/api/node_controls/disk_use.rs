@@ -22,7 +22,7 @@ pub(super) async fn users(state: &State, disk: ResourceId) -> Answer {
     let knows_all = siblings.iter().all(|id| runs_below_host(&state.config().resources[id].type_name));
     let is_foreign = move |pid: &u32| match origin_of(pid.cast_signed()) {
         Origin::Resource(resource) => !siblings.contains(&resource),
-        Origin::UnknownResource => false,
+        Origin::UnknownResource | Origin::Exited => false,
         Origin::Terminal => true,
         Origin::Other => knows_all,
     };
