@@ -69,7 +69,13 @@ impl Host {
                 if record.refused < Some(start.attempt) {
                     record.refused = Some(start.attempt);
                     let message = format!("attempt {} is still being stopped on this node", record.attempt.0);
-                    let failure = Failure::new(Win32Code::ERROR_INVALID_STATE, message);
+                    // For a lost disk, the cluster tries another node at once, and uses up no restart.
+                    let code = if record.reporter.has_lost_disk() {
+                        Win32Code::ERROR_CLUSTER_DISK_NOT_CONNECTED
+                    } else {
+                        Win32Code::ERROR_INVALID_STATE
+                    };
+                    let failure = Failure::new(code, message);
                     AttemptReporter::new(Rc::clone(&self.outbox), &start).report_failed(&failure, true);
                 }
                 return;

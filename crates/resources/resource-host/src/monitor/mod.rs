@@ -532,7 +532,7 @@ async fn report_gone(finishing: impl Future<Output = ()>, disks: &AttemptDisks, 
     tokio::select! {
         biased;
         () = &mut finishing => return reporter.report(Status::Gone),
-        () = disks.fenced_off() => reporter.report(Status::Gone),
+        () = disks.fenced_off() => reporter.report_fenced_off(),
     }
     finishing.await;
 }

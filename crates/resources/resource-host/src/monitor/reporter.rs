@@ -59,6 +59,7 @@ pub(crate) struct AttemptReporter {
     checkpoint: Cell<u32>,
     progressed: Notify,
     last: RefCell<Option<ResourceReport>>,
+    has_lost_disk: Cell<bool>,
     description: RefCell<String>,
     /// Describes what had to be killed while the resource was taken offline.
     forced: RefCell<String>,
@@ -106,6 +107,7 @@ impl AttemptReporter {
             checkpoint: Cell::new(0),
             progressed: Notify::new(),
             last: RefCell::new(None),
+            has_lost_disk: Cell::new(false),
             description: RefCell::default(),
             forced: RefCell::default(),
             is_handed_over: Cell::new(false),
@@ -136,6 +138,16 @@ impl AttemptReporter {
 
     pub(crate) fn report_failed(&self, failure: &Failure, gone: bool) {
         self.send(Status::Failed { gone }.to_wire(), failure.code.number(), &failure.message);
+    }
+
+    /// Reports that the attempt is gone, although its unmount still waits for a disk that is lost and fenced.
+    pub(crate) fn report_fenced_off(&self) {
+        self.has_lost_disk.set(true);
+        self.report(Status::Gone);
+    }
+
+    pub(crate) fn has_lost_disk(&self) -> bool {
+        self.has_lost_disk.get()
     }
 
     /// Reports a failed health check that leaves the resource online.
