@@ -28,8 +28,8 @@ const SCRIPT: &str = r#"while read -r kind name; do
     filter) [ -e "/etc/libvirt/nwfilter/$name.xml" ] ;;
     secret) virsh --connect qemu:///system secret-list | grep -qiF -- "$name" ;;
     pool) grep -qvx 0 /sys/kernel/mm/hugepages/*/nr_*hugepages ;;
-    user) getent -- passwd "$name" ;;
-    group) getent -- group "$name" ;;
+    user | group) [ "$kind" = user ] && table=passwd || table=group
+        getent -- $table "$name" || { [ $? != 2 ] && printf '? %s %s\n' "$kind" "$name" >&3; } ;;
     unit) state=$(systemctl show --property=LoadState --value -- "$name") || printf '? unit %s\n' "$name" >&3
         [ "$state" != not-found ] ;;
     esac 3>&1 >/dev/null </dev/null || printf '%s %s\n' "$kind" "$name"
