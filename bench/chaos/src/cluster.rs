@@ -123,6 +123,13 @@ impl TestCluster {
         succeeded.map_or_else(action, Ok)
     }
 
+    pub fn is_witness_vote_free(&self) -> bool {
+        let findings = self.request(self.member(), async |client| client.validate_recently().await);
+        findings.is_ok_and(|findings| {
+            !findings.iter().any(|it| ["witness vote", "validation"].contains(&it.check.as_str()))
+        })
+    }
+
     pub fn set_witness(&self) -> Result<(), Skip> {
         let Some(witness) = &self.witness else { return Ok(()) };
         self.retry(|| {

@@ -248,10 +248,14 @@ impl<'a> Driver<'a> {
     fn settle(&mut self) -> Result<Vec<Finding>, Skip> {
         let demand = Demand::settled(&self.scenario);
         let mut newest_start_ns = monotonic_ns();
-        let vote_is_free_at = Instant::now() + self.scenario.witness_hold_time(self.cluster.lease);
+        let mut vote_held_at = Instant::now();
         self.poll(&demand, |driver| {
             let mut findings = judge::service::judge(&demand, &driver.latest);
-            if findings.is_empty() && Instant::now() < vote_is_free_at {
+            // If the next round took the vote's holder away, the other node could not continue (docs/pauses.md).
+            if driver.scenario.has_witness && (!findings.is_empty() || !driver.cluster.is_witness_vote_free()) {
+                vote_held_at = Instant::now();
+            }
+            if findings.is_empty() && driver.scenario.has_witness && vote_held_at.elapsed() < QUIET_TIME {
                 findings.push(Finding::new(Kind::NoRecovery, "the leader may still hold the witness's vote"));
             }
             let services = driver.observer.ledgers.iter().filter(|(workload, _)| **workload != Workload::Task);

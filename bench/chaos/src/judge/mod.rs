@@ -16,10 +16,7 @@ use crate::command::Command;
 use crate::fault::{Fault, Injection};
 use crate::observe::snapshot::Snapshot;
 use crate::workload::Workload;
-use std::time::Duration;
 
-/// The lease of a node during a hand-over (leases 12).
-const HAND_OVER_LEASE: Duration = Duration::from_secs(10);
 /// The number of an event, which unlike its text never changes (docs/events.md).
 const NODE_IS_ISOLATED: u32 = 864;
 
@@ -37,15 +34,6 @@ pub struct Scenario {
 }
 
 impl Scenario {
-    /// Returns how long after the repair the leader may hold the witness's vote (docs/pauses.md). If the next round took
-    /// the leader away before that, the other node could not continue.
-    pub fn witness_hold_time(&self, lease: Duration) -> Duration {
-        let has_handed_over =
-            matches!(self.command, Some((Command::HandOver, _))) || self.has(|fault| fault == Fault::HandOverKilled);
-        let longest_lease = if has_handed_over { lease.max(HAND_OVER_LEASE) } else { lease };
-        if self.has_witness { 2 * longest_lease } else { Duration::ZERO }
-    }
-
     fn has(&self, matches: impl Fn(Fault) -> bool) -> bool {
         self.injections.iter().any(|injection| matches(injection.fault))
     }
