@@ -122,7 +122,10 @@ fn validate_reports_risks() {
     assert!(terminal.run_ok("quorate status").contains("only n1 may run group Web"));
     services.node(3).stop();
     assert!(problems(&services, "reachable").contains("\"n3\" \"it does not answer\""));
-    assert!(problems(&services, "votes").contains("2 of 3 voting nodes are up"));
+    // The node is recorded as down a moment after its exit, and soon loses its vote. Either way, no vote is spare.
+    wait_until("the votes are a risk", DEADLINE, || {
+        problems(&services, "votes").contains("stops the cluster").then_some(())
+    });
     assert!(!terminal.run("quorate validate --check").status.success());
 }
 
