@@ -104,6 +104,14 @@ impl Router {
         }
     }
 
+    /// Waits until a majority confirms the leader. A node does this before it reports a fault of its own: a leader that is
+    /// cut off would keep the report in its log, and move groups after the pause, for a fault that is over.
+    pub async fn wait_for_quorum(&self) {
+        while self.read().await.is_err() {
+            tokio::time::sleep(RETRY_INTERVAL).await;
+        }
+    }
+
     /// Transfers the leadership to `node`, from whichever node leads now. No group moves.
     pub async fn transfer_leadership(&self, node: &str) -> Result<Reply, Refusal> {
         let published = self.read().await?;

@@ -4,7 +4,8 @@
 //! [`watch`] follows the kernel's notifications; the event loop repeats the report until the state reflects it.
 
 use crate::event_loop::EventLoop;
-use crate::runtime::event::{Event, EventSender};
+use crate::router::Router;
+use crate::runtime::event::Event;
 use cluster_state::State;
 use cluster_state::command::{ADAPTERS_MAX, ADDRESSES_MAX, Adapter, MemberCommand};
 use ip_address::watch::{Change, Watch};
@@ -15,10 +16,11 @@ use std::collections::BTreeSet;
 use std::io;
 use std::net::IpAddr;
 use std::os::fd::{AsFd, OwnedFd};
+use std::pin::pin;
 use std::time::Duration;
 use tokio::io::Interest;
 use tokio::io::unix::AsyncFd;
-use tokio::time::sleep;
+use tokio::time::{sleep, timeout};
 
 /// Delay after a notification, so that a burst of changes is handled once.
 const DEBOUNCE: Duration = Duration::from_millis(250);
@@ -37,23 +39,15 @@ pub struct AdapterReporter {
 }
 
 /// Sends the adapters to the event loop now and after each change.
-pub async fn watch(events: EventSender) {
+pub async fn watch(router: Router) {
     let mut last = None;
-    let mut poll = || match Interfaces::read() {
-        Ok(observed) if last.as_ref() == Some(&observed) => {}
-        Ok(observed) => {
-            events.send(Event::AdaptersChanged(observed.clone()));
-            last = Some(observed);
-        }
-        Err(error) => tracing::warn!("the network adapters of this machine cannot be read: {error}"),
-    };
     match subscribe() {
         Ok((source, readable)) => loop {
-            poll();
+            poll(&router, &mut last).await;
             let Ok(mut ready) = readable.readable().await else { return };
             // A lost carrier starts a failover, so it does not wait.
             if source.read().iter().flatten().any(|change| matches!(change, Change::Interface { ready: false, .. })) {
-                poll();
+                poll(&router, &mut last).await;
             }
             sleep(DEBOUNCE).await;
             // The content is irrelevant: all adapters are read again.
@@ -63,9 +57,35 @@ pub async fn watch(events: EventSender) {
         Err(error) => {
             tracing::warn!("cannot subscribe to changes of network adapters: {error}");
             loop {
-                poll();
+                poll(&router, &mut last).await;
                 sleep(POLL_INTERVAL).await;
             }
+        }
+    }
+}
+
+async fn poll(router: &Router, last: &mut Option<Interfaces>) {
+    match observe(router, last.as_ref()).await {
+        Ok(observed) if last.as_ref() == Some(&observed) => {}
+        Ok(observed) => {
+            router.events.send(Event::AdaptersChanged(observed.clone()));
+            *last = Some(observed);
+        }
+        Err(error) => tracing::warn!("the network adapters of this machine cannot be read: {error}"),
+    }
+}
+
+/// Reads the interfaces. A lost carrier is held back until a majority answers, or until the carrier has returned.
+async fn observe(router: &Router, last: Option<&Interfaces>) -> io::Result<Interfaces> {
+    let mut quorum = pin!(router.wait_for_quorum());
+    loop {
+        let observed = Interfaces::read()?;
+        let was_ready = |index| last.and_then(|last| last.0.get(index)).is_some_and(|interface| interface.ready);
+        if !observed.0.iter().any(|(index, interface)| !interface.ready && was_ready(index)) {
+            return Ok(observed);
+        }
+        if timeout(DEBOUNCE, &mut quorum).await.is_ok() {
+            return Interfaces::read();
         }
     }
 }

@@ -28,7 +28,7 @@ pub fn spawn(
     runtime.spawn(metrics::trends::record(api.clone()));
     let from = api.settings.peer_listen.ip();
     runtime.spawn(crate::heartbeat::mtu_probe::watch(router.latest.clone(), api.me(), from, instance));
-    runtime.spawn(crate::event_loop::network_adapters::watch(router.events.clone()));
+    runtime.spawn(crate::event_loop::network_adapters::watch(api.router.clone()));
     runtime.spawn(watch_links(link_events, router.events.clone()));
     let zone = ZoneOffset::look_up();
     runtime.spawn(zone.clone().refresh_forever());

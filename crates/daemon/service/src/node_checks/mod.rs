@@ -126,6 +126,7 @@ fn unreported(api: &ClientApi, state: &State, running: &[RunningCheck]) -> Vec<(
 
 /// Sends the results, and waits until this node has applied them, so that they are not sent twice.
 async fn report(api: &ClientApi, results: Vec<(String, Option<String>)>) {
+    api.router.wait_for_quorum().await;
     let (pause, mut latest) = (sleep(REPORT_INTERVAL), api.router.latest.clone());
     let report = CheckResults { node: api.me(), incarnation: api.incarnation, results: results.clone() };
     let is_applied = |state: &State| {
