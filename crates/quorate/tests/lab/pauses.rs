@@ -15,6 +15,8 @@ const BUCKET_ADDRESS: &str = "10.77.0.250:9000";
 pub enum Pause {
     /// The switches forward nothing.
     Network,
+    /// The switches restart, so no interface has a carrier.
+    Carrier,
     /// No process runs, as during a hypervisor's snapshot.
     Machines,
 }
@@ -27,13 +29,14 @@ impl Pause {
         for node in lab.nodes() {
             match self {
                 Pause::Network => lab.isolate(node.name(), Networks::Both),
+                Pause::Carrier => lab.link_down(node.name(), Networks::Both),
                 Pause::Machines => drop(lab.freeze(node.name(), |_| true)),
             }
         }
         wait_until(Instant::now() + Duration::from_secs(seconds));
         for node in lab.nodes() {
             match self {
-                Pause::Network => lab.heal(node.name(), Networks::Both),
+                Pause::Network | Pause::Carrier => lab.heal(node.name(), Networks::Both),
                 Pause::Machines => lab.thaw(node.name()),
             }
         }
@@ -149,6 +152,19 @@ fn two_nodes_with_witness_survive_each_pause() {
     let Some(fixture) = cgroups_or_skip().and_then(start) else { return };
     let witness = BucketWitness::start(&fixture.lab);
     assert_survives_all(&fixture, Some(&witness));
+}
+
+#[test]
+#[ignore = "slow: ./check full ignored"]
+fn leader_keeps_its_group_when_all_carriers_are_lost() {
+    let start = |()| start_fixture_with(2, Address::Resource, |_, _| Ok(()));
+    let Some(fixture) = cgroups_or_skip().and_then(start) else { return };
+    let witness = BucketWitness::start(&fixture.lab);
+    for seconds in [3, 5, 8] {
+        fixture.settle_with_leader(true);
+        witness.wait_until_free(&fixture.lab);
+        assert_survives(&fixture, Pause::Carrier, seconds);
+    }
 }
 
 #[test]

@@ -44,6 +44,7 @@ impl Drop for RunningCheck {
 pub async fn watch(api: ClientApi) {
     let (mut latest, mut definitions) = (api.router.latest.clone(), KeyWatcher::new([NODE_CHECKS]));
     let (mut running, changed) = (Vec::new(), Arc::new(Notify::new()));
+    let mut is_retry = false;
     loop {
         let published = latest.get();
         // Before the node has joined, its state may have checks that were deleted long ago.
@@ -59,12 +60,21 @@ pub async fn watch(api: ClientApi) {
         if !results.is_empty() {
             let mut updates = latest.clone();
             let paused = async { while !is_paused(&updates.get()) && updates.changed().await {} };
-            tokio::select! {
-                () = report(&api, results) => {}
-                () = paused => sleep(REPORT_INTERVAL).await,
+            let is_stale = tokio::select! {
+                is_sent = report_if_fresh(&api, results, is_retry) => !is_sent,
+                () = paused => {
+                    sleep(REPORT_INTERVAL).await;
+                    false
+                }
+            };
+            is_retry = is_stale;
+            if is_stale {
+                running.clear();
+                definitions = KeyWatcher::new([NODE_CHECKS]);
             }
             continue;
         }
+        is_retry &= running.iter().any(|it| it.verdict.borrow().is_none());
         tokio::select! {
             () = changed.notified() => {}
             is_open = async { sleep(REPORT_INTERVAL).await; latest.changed().await } => if !is_open { return },
@@ -124,9 +134,21 @@ fn unreported(api: &ClientApi, state: &State, running: &[RunningCheck]) -> Vec<(
     results.filter(|(name, failure)| !is_stored(api, state, name, failure.is_some())).collect()
 }
 
+/// Sends the results and returns true, unless the majority was silent for a while: that was a pause too, although this
+/// node has kept its leader and lease. A retry is always sent, so that a slow network cannot suppress results.
+async fn report_if_fresh(api: &ClientApi, results: Vec<(String, Option<String>)>, is_retry: bool) -> bool {
+    const QUORUM_WAIT_MAX: Duration = Duration::from_millis(250);
+    let started_at = tokio::time::Instant::now();
+    api.router.wait_for_quorum().await;
+    let is_fresh = is_retry || started_at.elapsed() <= QUORUM_WAIT_MAX;
+    if is_fresh {
+        report(api, results).await;
+    }
+    is_fresh
+}
+
 /// Sends the results, and waits until this node has applied them, so that they are not sent twice.
 async fn report(api: &ClientApi, results: Vec<(String, Option<String>)>) {
-    api.router.wait_for_quorum().await;
     let (pause, mut latest) = (sleep(REPORT_INTERVAL), api.router.latest.clone());
     let report = CheckResults { node: api.me(), incarnation: api.incarnation, results: results.clone() };
     let is_applied = |state: &State| {
