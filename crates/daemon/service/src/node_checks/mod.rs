@@ -50,8 +50,7 @@ pub async fn watch(api: ClientApi) {
         // Before the node has joined, its state may have checks that were deleted long ago.
         let is_member = published.state.active_incarnation(api.me()) == Some(api.incarnation);
         if is_paused(&published) {
-            running.clear();
-            definitions = KeyWatcher::new([NODE_CHECKS]);
+            stop_all(&mut running, &mut definitions);
         } else if is_member && definitions.has_changed(&published.state) {
             restart_changed(&api, &published.state, &mut running, &changed);
         }
@@ -60,17 +59,15 @@ pub async fn watch(api: ClientApi) {
         if !results.is_empty() {
             let mut updates = latest.clone();
             let paused = async { while !is_paused(&updates.get()) && updates.changed().await {} };
-            let is_stale = tokio::select! {
+            is_retry = tokio::select! {
                 is_sent = report_if_fresh(&api, results, is_retry) => !is_sent,
                 () = paused => {
                     sleep(REPORT_INTERVAL).await;
                     false
                 }
             };
-            is_retry = is_stale;
-            if is_stale {
-                running.clear();
-                definitions = KeyWatcher::new([NODE_CHECKS]);
+            if is_retry {
+                stop_all(&mut running, &mut definitions);
             }
             continue;
         }
@@ -86,6 +83,12 @@ pub async fn watch(api: ClientApi) {
 /// back, and move groups for a fault that all nodes had and that is over.
 fn is_paused(published: &PublishedState) -> bool {
     published.is_frozen || published.status.leader.is_none()
+}
+
+/// Discards the verdicts, and forgets the definitions so that every check starts over.
+fn stop_all(running: &mut Vec<RunningCheck>, definitions: &mut KeyWatcher<1>) {
+    running.clear();
+    *definitions = KeyWatcher::new([NODE_CHECKS]);
 }
 
 fn restart_changed(api: &ClientApi, state: &State, running: &mut Vec<RunningCheck>, changed: &Arc<Notify>) {
