@@ -23,7 +23,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::convert::Infallible;
 use std::ops::Not;
 use std::time::Duration;
-use tokio::sync::mpsc;
+use tokio::sync::{mpsc, watch};
 use tokio::time::{Instant, interval, sleep, timeout_at};
 use tokio_stream::wrappers::ReceiverStream;
 
@@ -69,8 +69,9 @@ async fn follow(session: WebSession, lines: &Lines) -> Result<(), Refusal> {
         (client.watch(GROUP_OBJECT_TYPES).await?, client.watch(CLUSTER_OBJECT_TYPES).await?);
     let names = client.account_names().await?;
     let groups = GroupStream { client: &client, lines };
+    let (validated, findings) = watch::channel(Vec::new());
     let mut cluster_stream =
-        ClusterStream { client: &client, lines, nodes: BTreeMap::new(), last_sent: BTreeMap::new() };
+        ClusterStream { client: &client, lines, findings, nodes: BTreeMap::new(), last_sent: BTreeMap::new() };
     cluster_stream.send_initial(&account, &names).await?;
     let (newest, all_groups) = tokio::try_join!(send_recent_events(&client, lines, &names), client.groups())?;
     groups.send_groups(all_groups).await?;
@@ -79,7 +80,7 @@ async fn follow(session: WebSession, lines: &Lines) -> Result<(), Refusal> {
         result = groups.follow(group_watch) => result,
         result = cluster_stream.follow(cluster_watch) => result,
         result = stream_events(&client, lines, &names, newest) => result,
-        result = stream_findings(&client, lines) => result,
+        result = stream_findings(&client, lines, validated) => result,
         () = lines.closed() => Ok(()),
     }
 }
@@ -102,10 +103,15 @@ async fn stream_events(client: &Client, lines: &Lines, names: &AccountNames, aft
 }
 
 /// Sends validation findings. Validation probes the disks of all nodes, so nothing else waits for it.
-async fn stream_findings(client: &Client, lines: &Lines) -> Result<(), Refusal> {
+async fn stream_findings(
+    client: &Client,
+    lines: &Lines,
+    validated: watch::Sender<Vec<client::Finding>>,
+) -> Result<(), Refusal> {
     let mut last = None;
     loop {
         if let Ok(found) = client.validate_recently().await {
+            validated.send_replace(found.clone());
             let degraded: Vec<Problem> = found.iter().filter_map(Problem::of_finding).collect();
             let news = found.into_iter().filter(|it| is_additional_finding(it) && Problem::of_finding(it).is_none());
             let findings = (json!(news.map(FindingView::from).collect::<Vec<_>>()), degraded);
@@ -253,6 +259,8 @@ impl GroupStream<'_> {
 struct ClusterStream<'a> {
     client: &'a Client,
     lines: &'a Lines,
+    /// The latest validation, which tells whether the witness's vote is held.
+    findings: watch::Receiver<Vec<client::Finding>>,
     /// The nodes as last sent.
     nodes: BTreeMap<u32, client::NodeView>,
     last_sent: BTreeMap<&'static str, Json>,
@@ -282,6 +290,7 @@ impl ClusterStream<'_> {
                     self.send_changed(&batch).await?;
                     next = Instant::now() + CLUSTER_BATCH_INTERVAL;
                 }
+                Ok(()) = self.findings.changed() => self.send_cluster().await?,
                 _ = ticker.tick() => self.heartbeat().await?,
             }
         }
@@ -361,7 +370,7 @@ impl ClusterStream<'_> {
     async fn send_cluster(&mut self) -> Result<(), Refusal> {
         let cluster = self.client.cluster().await?;
         let nodes: Vec<client::NodeView> = self.nodes.values().cloned().collect();
-        let quorum = json!(QuorumView::new(&cluster, cluster.quorum, &nodes));
+        let quorum = json!(QuorumView::new(&cluster, cluster.quorum, &nodes).with_findings(&self.findings.borrow()));
         self.send_if_changed("quorum", quorum).await?;
         self.send_if_changed("name", json!(cluster.name)).await?;
         let rules = self.client.affinity_rules().await?;

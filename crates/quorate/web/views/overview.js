@@ -59,8 +59,7 @@ function verdict({ losses_left: left }, problems) {
         'p',
         { class: 'verdict', 'data-tone': problems === 0 ? 'good' : 'bad' },
         h('strong', null, `${headline}. `),
-        // The count of votes overlooks a witness that is broken or whose vote is held.
-        (left === 0 || cluster.degraded.length === 0) && margin,
+        margin,
     );
 }
 

@@ -56,11 +56,21 @@ impl QuorumView {
         ))
     }
 
-    /// Accounts for a node that holds the witness's vote, which would be lost with it.
+    /// Accounts for a node that holds the witness's vote, which would be lost with it, and for nodes that cannot use
+    /// the witness.
     pub(crate) fn with_findings(mut self, findings: &[wire::Finding]) -> QuorumView {
         let holder = findings.iter().find(|finding| finding.check == service::WITNESS_VOTE_CHECK);
         if let Some(holder) = holder.filter(|_| self.decisive.is_empty()) {
             (self.losses_left, self.decisive) = (0, vec![holder.node.clone()]);
+        }
+        let errors = findings.iter().filter(|it| it.check == "witness" && it.severity() == wire::Severity::Error);
+        let cut_off: Vec<&String> = errors.map(|finding| &finding.node).collect();
+        if !cut_off.is_empty() && self.witness.as_ref().is_some_and(|witness| witness.votes) {
+            self.losses_left = self.losses_left.min(self.voters_up.len().saturating_sub(self.votes_needed));
+            if self.voters_up.len() <= self.votes_needed {
+                let is_decisive = |name: &&String| self.decisive.contains(name) || cut_off.iter().any(|it| it != name);
+                self.decisive = self.voters_up.iter().filter(is_decisive).cloned().collect();
+            }
         }
         self
     }
@@ -143,5 +153,23 @@ mod tests {
         assert_eq!(decisive(&[true, true, false], "", false), (0, vec!["n1".to_owned(), "n2".to_owned()]));
         assert_eq!(decisive(&[true; 5], "", false), (2, vec![]));
         assert_eq!(decisive(&[true; 4], "n2", false), (1, vec![]));
+    }
+
+    #[test]
+    fn witness_that_a_node_cannot_use_is_no_spare_vote() {
+        let margin = |voters, check: &str, nodes: &[&str]| {
+            let error = |node: &&str| wire::Finding {
+                node: (*node).into(),
+                check: check.into(),
+                severity: wire::Severity::Error.into(),
+                ..Default::default()
+            };
+            let view = view(&vec![true; voters], "", true).with_findings(&Vec::from_iter(nodes.iter().map(error)));
+            (view.losses_left, view.decisive.join(" "))
+        };
+        assert_eq!(margin(2, "backup", &["n1"]), (1, String::new()));
+        assert_eq!(margin(2, "witness", &["n1"]), (0, "n2".into()));
+        assert_eq!(margin(2, "witness", &["n1", "n2"]), (0, "n1 n2".into()));
+        assert_eq!(margin(4, "witness", &["n1"]), (1, String::new()));
     }
 }
