@@ -62,7 +62,8 @@ cable() {
     touch /q/held.stop
     sleep 2
     on 3 timeout 20 python3 /shared.py check /ClusterStorage/Volume1/held /q/held || fail "the program has waited too long, or failed"
-    ! ask events --for "Cluster Disk 1" | grep 'restart 1 of' || fail "the lost disk has used up a restart"
+    must events --for "Cluster Disk 1" >/q/events
+    ! grep 'restart 1 of' /q/events || fail "the lost disk has used up a restart"
     begin "the disk stays reserved while its old coordinator has it mounted"
     must group offline Volume1
     sg_persist -n -i -r "/dev/$(path_to 1 2)" | grep Key= || fail "the reservation was cleared"

@@ -53,6 +53,7 @@ fn witness_lets_either_node_fail_in_turn() {
         services.node(lost).start();
         services.wait_all_up();
         services.json(lost, &["wait"]);
+        wait_until("the witness's vote is free", DEADLINE, || witness_is_free(share.path()).then_some(()));
     }
 }
 
