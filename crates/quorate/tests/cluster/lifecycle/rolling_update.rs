@@ -48,7 +48,7 @@ fn bad_update_leaves_the_service_on_the_untouched_node() {
     sh.ok("app G 'test -e new-$QUORATE_NODE || exec sleep 1000; sleep 1; exit 127'; quorate group online G --node n1");
     sh.fails("quorate cluster update --command \"touch $PWD/new-\"'$QUORATE_NODE'", "group G has failed");
     sh.ok("quorate wait G n1 --on n1; test ! -e new-n1");
-    sh.prints("quorate events --limit 0 | grep 'A rolling update of n2, n1'", "root");
+    sh.ok("quorate events --limit 0 | grep 'A rolling update of n2, n1' | grep -F \"by $(id -un) on\"");
 }
 
 #[test]
