@@ -75,7 +75,7 @@ fn check(dev: &DevCluster, more: &[&str]) -> (Option<i32>, String) {
 fn metrics_health_and_check_report_cluster_state() {
     let dir = tempfile::tempdir().unwrap();
     let dev = DevCluster::start(dir.path(), &[]);
-    let owner = dev.owner("Web").expect("it is online");
+    let owner = dev.wait_for_demo();
     let owner_number: usize = owner[1..].parse().expect("a number");
     let online = format!("quorate_group_state{{group=\"Web\",owner=\"{owner}\",state=\"Online\",wanted=\"online\"}} 1");
     wait_until("every node tells of the group", DEADLINE, || {
@@ -137,7 +137,7 @@ fn failover_alert_is_sent_once_across_leader_changes() {
     assert!(bodies.lock().unwrap().iter().any(|body| body["alert"] == "hook" && body["event"].is_null()));
 
     // Make the owner the leader, so that a new leader has to send the alert.
-    let owner = dev.owner("Web").expect("it is online");
+    let owner = dev.wait_for_demo();
     dev.json(&["cluster", "transfer-leader", &owner]);
     kill(dev.service_pid(&owner), rustix::process::Signal::KILL);
     let delivered = || std::fs::read_to_string(&file).unwrap_or_default();
@@ -172,7 +172,7 @@ fn failover_is_exported_as_otlp_trace() {
     let (url, bodies) = start_http_receiver("/v1/traces");
     let endpoint = url.trim_end_matches("/v1/traces");
     let dev = DevCluster::start_with(dir.path(), &[], &[("OTEL_EXPORTER_OTLP_ENDPOINT", Path::new(endpoint))]);
-    let owner = dev.owner("Web").expect("it is online");
+    let owner = dev.wait_for_demo();
     kill(dev.service_pid(&owner), rustix::process::Signal::KILL);
     let text = |attributes: &[KeyValue], key: &str| {
         let found = attributes.iter().find(|attribute| attribute.key == key).and_then(|it| it.value.clone()?.value);

@@ -16,7 +16,7 @@ fn readme_quick_start_works() {
     for line in lines {
         let command = line.strip_prefix("target/debug/").unwrap_or(line);
         if command.contains("PID") {
-            let owner = dev.owner("Web").expect("the demo is online");
+            let owner = dev.wait_for_demo();
             terminal.run_ok(&command.replace("PID", &dev.service_pid(&owner).to_string()));
             killed = Some(owner);
         } else {

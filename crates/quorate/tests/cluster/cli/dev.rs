@@ -139,7 +139,7 @@ fn printed_commands_work_verbatim() {
     let printed = dev.printed();
     let commands: Vec<&str> = printed.lines().filter_map(|line| line.strip_prefix("  ")).collect();
     assert!(commands.iter().any(|command| command.starts_with("kill -9 ")), "{printed}");
-    let owner = dev.owner("Web").expect("the demo is online");
+    let owner = dev.wait_for_demo();
     let quorate_commands = commands.iter().filter(|command| command.contains("--cluster"));
     for command in quorate_commands {
         let output = std::process::Command::new("sh").args(["-c", command]).output().unwrap();

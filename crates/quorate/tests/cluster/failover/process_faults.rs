@@ -23,7 +23,7 @@ fn page_fails_over_when_owner_service_is_killed() {
     let dir = tempfile::tempdir().unwrap();
     let dev = DevCluster::start(dir.path(), &[]);
     let url = demo_url(&dev);
-    let owner = dev.owner("Web").expect("the demo is online");
+    let owner = dev.wait_for_demo();
     assert_eq!(page_node(&url).as_deref(), Some(owner.as_str()));
 
     let pid = dev.service_pid(&owner);
@@ -57,7 +57,7 @@ fn page_survives_two_failovers_in_a_row() {
     let dir = tempfile::tempdir().unwrap();
     let dev = DevCluster::start(dir.path(), &["--nodes", "5"]);
     let url = demo_url(&dev);
-    let mut owner = dev.owner("Web").expect("the demo is online");
+    let mut owner = dev.wait_for_demo();
     for _ in 0..2 {
         kill(dev.service_pid(&owner), Signal::KILL);
         let (next, elapsed) = wait_for_page_failover(&url, &owner);

@@ -161,6 +161,11 @@ impl DevCluster {
         (group["state"] == "Online").then(|| group["owner"].as_str().map(str::to_owned))?
     }
 
+    /// Waits until the demo is online, and returns its owner. A busy machine can pause it at any time.
+    pub fn wait_for_demo(&self) -> String {
+        wait_until("the demo is online", DEADLINE, || self.owner("Web"))
+    }
+
     /// Waits until the node is up, and returns the pid of its service.
     pub fn service_pid(&self, node: &str) -> u32 {
         wait_until("the node is up", DEADLINE, || {
