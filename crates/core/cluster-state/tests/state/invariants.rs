@@ -23,7 +23,7 @@ pub(crate) fn check(before: &State, entry: &Entry, outcome: &Outcome, after: &St
     attempts_never_change_node(&assigned_before, &assigned_after);
     attempts_are_started_once(before, after);
     residue_matches_resource_state(after);
-    failed_resources_stop_after_dependents(after);
+    failed_resources_stop_after_dependents(before, after);
     only_active_owners_run_anything(after, &assigned_after);
     enforced_anti_affinity_holds(before, after);
     parked_groups_have_no_eligible_node(after);
@@ -180,7 +180,7 @@ fn residue_matches_resource_state(after: &State) {
 }
 
 /// Policies 2.19: terminating a failed resource waits for its dependents and for nothing else.
-fn failed_resources_stop_after_dependents(after: &State) {
+fn failed_resources_stop_after_dependents(before: &State, after: &State) {
     let at_once = after.version() < Version::SECOND;
     for resource in after.config().resources.values() {
         let Some(runtime) = after.resource_runtime(resource.id) else { continue };
@@ -188,7 +188,17 @@ fn failed_resources_stop_after_dependents(after: &State) {
             continue;
         }
         let left = || after.config().resources.values().filter(|other| after.may_be_running(other.id));
-        let under = left().find(|other| other.dependencies.sets().iter().any(|set| set[..] == [resource.id]));
+        // A dependency may be added to a stopping resource after the termination has begun.
+        let had_begun =
+            before.resource_runtime(resource.id).is_some_and(|it| it.state == ResourceState::Failed && it.terminating);
+        let is_stopping = |id| {
+            after
+                .resource_runtime(id)
+                .is_some_and(|it| matches!(it.state, ResourceState::OfflinePending | ResourceState::Failed))
+        };
+        let under = left()
+            .filter(|other| !(had_begun && is_stopping(other.id)))
+            .find(|other| other.dependencies.sets().iter().any(|set| set[..] == [resource.id]));
         assert!(
             at_once || !runtime.terminating || under.is_none(),
             "\"{}\" is terminated under {under:?}",
@@ -298,8 +308,16 @@ fn dependents_run_on_providers(after: &State) {
         });
         // So is a copy that waits for the groups that need it (policies 33.8).
         let held_up = held_up || after.copy_waits_for_dependents(resource.group);
+        // So is a promotable copy until all copies have been notified of its stop (policies 34.5).
+        let held_up = held_up || resource.copy_of.is_some_and(|original| has_pending_agent_call(after, original));
         assert!(held_up, "\"{}\" is {} without its providers", resource.name, runtime.state);
     }
+}
+
+fn has_pending_agent_call(state: &State, original: ResourceId) -> bool {
+    let record = state.replication(original);
+    let Some(replication::Record::Promotable(record)) = record.as_deref() else { return false };
+    record.active.iter().any(|node| record.step_for(*node).is_some())
 }
 
 fn next_due_matches_object_timers(after: &State) {
