@@ -63,6 +63,9 @@ export async function apply(page, text) {
         if (await button.isVisible()) await activate(button);
         return (await page.locator('dialog[open] form').count()) === 0;
     });
+    // A warning that was not in the plan keeps the dialog open, such as one about a node's late report.
+    const close = page.getByRole('dialog').getByRole('button', { name: 'Close', exact: true });
+    if (await close.isVisible()) await activate(close);
     console.log(`by keyboard: ${command}`);
     return command;
 }
