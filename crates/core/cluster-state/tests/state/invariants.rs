@@ -308,7 +308,8 @@ fn dependents_run_on_providers(after: &State) {
         });
         // So is a copy that waits for the groups that need it (policies 33.8).
         let held_up = held_up || after.copy_waits_for_dependents(resource.group);
-        // So is a promotable copy until all copies have been notified of its stop (policies 34.5).
+        // So is a promotable copy until all copies have been notified of its stop (policies 34.5). That notification
+        // may itself wait for another call of the agent, such as a promotion.
         let held_up = held_up || resource.copy_of.is_some_and(|original| has_pending_agent_call(after, original));
         assert!(held_up, "\"{}\" is {} without its providers", resource.name, runtime.state);
     }
