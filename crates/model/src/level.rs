@@ -73,6 +73,8 @@ pub enum Feature {
     LinkFailback,
     /// A group remembers the nodes that it has left because of a fault, for its hooks.
     FaultHistory,
+    /// A copy is Pending while its start or stop waits for other groups (policies 33.10).
+    PendingCopies,
 }
 
 impl Feature {
@@ -98,6 +100,7 @@ impl Feature {
             | Feature::MountOrder
             | Feature::LinkFailback
             | Feature::FaultHistory
+            | Feature::PendingCopies
             | Feature::StorageInUse => Version::FOURTH,
         }
     }

@@ -217,12 +217,16 @@ pub(crate) async fn poll<T>(
     }
 }
 
-/// A resource keeps its state while its providers start or its dependents stop, however long that takes.
+/// A resource keeps its state while its providers start, its dependents stop or other copies are notified, however long
+/// that takes.
 async fn awaits_its_turn(session: &Session<'_>, resource: &client::ResourceView) -> bool {
+    let (client, group) = (&session.client, &resource.group_id);
     let is_changing =
         |it: &client::ResourceView| it.state().is_pending() || it.id == resource.id && it.state != resource.state;
+    // A group with a failed resource is never Pending, so its resources count too.
     resource.state() != ResourceState::Failed
-        && session.client.resources_of(&resource.group_id).await.is_ok_and(|all| all.iter().any(is_changing))
+        && (client.group(group).await.is_ok_and(|it| it.state() == GroupState::Pending)
+            || client.resources_of(group).await.is_ok_and(|all| all.iter().any(is_changing)))
 }
 
 /// Waits until the resource reaches its goal. Otherwise fails with the state that it ended up in.

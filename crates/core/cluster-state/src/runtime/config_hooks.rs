@@ -35,6 +35,7 @@ impl GroupRuntime {
             frozen_on: None,
             leave_at: None,
             shutting_down: false,
+            has_deferred_steps: false,
             state: GroupState::Offline,
             state_sequence: 0,
             state_changed: now,

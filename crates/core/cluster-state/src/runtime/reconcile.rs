@@ -93,7 +93,7 @@ impl Apply<'_> {
                 continue;
             }
             let mut steps = self.state.plan_group(group);
-            self.announce_steps(group, &mut steps);
+            self.defer_copy_steps(group, &mut steps);
             if steps.is_empty() {
                 break;
             }
@@ -265,11 +265,7 @@ impl State {
             }
         });
         let members: Vec<Member<'_>> = members.collect();
-        let steps = dependency_order::plan_steps(&members);
-        match !steps.is_empty() && self.copy_waits_for_dependents(group) {
-            true => Steps { terminate: steps.terminate, ..Steps::default() },
-            false => steps,
-        }
+        dependency_order::plan_steps(&members)
     }
 
     /// Returns whether the group has failed, nothing of it runs, and no restart is near.

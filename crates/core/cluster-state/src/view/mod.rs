@@ -319,7 +319,8 @@ impl State {
         }
         let state =
             |id: &ResourceId| self.runtime.resources.get(id).map_or(ResourceState::Offline, |found| found.state);
-        let (mut online, mut pending) = (0, false);
+        let mut online = 0;
+        let mut pending = self.runtime.groups.get(&group).is_some_and(|it| it.has_deferred_steps);
         for id in &config.resources {
             match state(id) {
                 ResourceState::Failed => return GroupState::Failed,

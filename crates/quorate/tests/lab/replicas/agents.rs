@@ -96,3 +96,18 @@ fn node_rejoins_after_it_was_lost_with_a_promoted_copy() {
     it.ok(it.db.boot(primary, ""));
     it.eventually(primary, &format!("grep slave {state}"));
 }
+
+#[test]
+#[ignore = "slow: ./check full ignored"]
+fn commands_wait_for_slow_notifications() {
+    let Some(it) = Fixture::start(3) else { return };
+    let state = "/var/lib/postgresql/stateful";
+    create_role(&it, "ocf:heartbeat:Stateful", &format!("state={state} notify_delay=3"));
+    for kind in ["group", "resource"] {
+        let is_promoted = |node: &&str| it.sh(node, &format!("cat {state}")) == "master";
+        let node = lab::NODES.into_iter().find(is_promoted).unwrap();
+        it.sh(node, &format!("quorate {kind} offline DB-replica@{node} --yes && test ! -e {state}"));
+        it.sh(node, &format!("quorate {kind} online DB-replica@{node} && test -e {state}"));
+        it.sh(node, "quorate group online DB");
+    }
+}

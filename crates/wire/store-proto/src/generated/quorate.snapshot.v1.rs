@@ -336,6 +336,8 @@ pub struct Group {
     pub shutting_down: bool,
     #[prost(uint32, repeated, tag = "1025")]
     pub left_after_fault: ::prost::alloc::vec::Vec<u32>,
+    #[prost(bool, tag = "1026")]
+    pub has_deferred_steps: bool,
 }
 /// Leftovers that may still run on a node that the group has left.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, ::prost::Message)]

@@ -202,6 +202,7 @@ fn add_groups(runtime: &mut Runtime) {
         tolerated_weight: 10,
         failed_on: [NodeId(2)].into(),
         left_after_fault: [NodeId(3)].into(),
+        has_deferred_steps: true,
         frozen_on: Some((NodeId(2), ClusterTime(7))),
         leave_at: Some(ClusterTime(8)),
         shutting_down: true,

@@ -11,11 +11,12 @@ mod summary;
 
 pub use rolling_restart::RestartStage;
 
+use super::resources::dependency_order::Steps;
 use crate::apply::Apply;
 use crate::config::GroupKind;
 use crate::injected_faults::injected;
 use crate::state::State;
-use model::{GroupId, GroupState, NodeId, ResourceState};
+use model::{Feature, GroupId, GroupState, NodeId, ResourceState};
 
 impl Apply<'_> {
     pub(super) fn reconcile_template(&mut self, template: GroupId) {
@@ -45,6 +46,24 @@ impl Apply<'_> {
             self.fail_back_to_recovered(node, self.state.config.template_dependents(template));
         }
         self.drains.insert(node);
+    }
+
+    /// Removes the starts and stops that have to wait for other groups. No resource is pending meanwhile, so the copy
+    /// records the wait: clients would otherwise take its state for the outcome of their request.
+    pub(super) fn defer_copy_steps(&mut self, group: GroupId, steps: &mut Steps) {
+        if !self.state.config.is_copy(group) {
+            return;
+        }
+        let due = steps.clone();
+        if !steps.is_empty() && self.state.copy_waits_for_dependents(group) {
+            steps.start.clear();
+            steps.stop.clear();
+        }
+        self.announce_steps(group, steps);
+        let is_deferred = *steps != due && self.state.supports(Feature::PendingCopies);
+        if self.state.group(group).has_deferred_steps != is_deferred {
+            self.change_group(group, |copy| copy.has_deferred_steps = is_deferred);
+        }
     }
 
     /// Marks the groups dirty that a change of this one affects through copies.

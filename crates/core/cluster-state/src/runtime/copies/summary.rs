@@ -37,10 +37,12 @@ impl Apply<'_> {
 
 impl State {
     fn summary_state(&self, original: ResourceId) -> ResourceState {
+        let is_deferred = |id| self.group(self.config.resource(id).group).has_deferred_steps;
         let effective = |(_, id): (NodeId, ResourceId)| match self.resource(id) {
             copy if !self.desired_online(id) && copy.may_be_running => ResourceState::OfflinePending,
             _ if !self.desired_online(id) => ResourceState::Offline,
             copy if copy.rolling_restart.is_some() => ResourceState::OnlinePending,
+            copy if copy.state == ResourceState::Offline && is_deferred(id) => ResourceState::OnlinePending,
             copy => copy.state,
         };
         let states = Vec::from_iter(self.config.copies_of_resource(original).map(effective));
