@@ -111,7 +111,7 @@ async fn stream_findings(
     let mut last = None;
     loop {
         if let Ok(found) = client.validate_recently().await {
-            validated.send_replace(found.clone());
+            validated.send_if_modified(|last| std::mem::replace(last, found.clone()) != found);
             let degraded: Vec<Problem> = found.iter().filter_map(Problem::of_finding).collect();
             let news = found.into_iter().filter(|it| is_additional_finding(it) && Problem::of_finding(it).is_none());
             let findings = (json!(news.map(FindingView::from).collect::<Vec<_>>()), degraded);
