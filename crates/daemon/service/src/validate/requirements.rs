@@ -117,6 +117,17 @@ mod tests {
     use super::*;
 
     #[test]
+    fn failed_account_lookup_differs_from_missing_account() {
+        let check = |prelude: &str| {
+            let script = format!("{prelude}{SCRIPT}");
+            let input = "user root\ngroup root\nuser --help\n";
+            program(&["/bin/sh", "-c", &script]).input(input).blocking_output().unwrap().stdout
+        };
+        assert_eq!(check("").trim(), "user --help");
+        assert_eq!(check("getent() { false; }; ").trim(), "? user root\n? group root\n? user --help");
+    }
+
+    #[test]
     fn failed_check_is_a_finding() {
         let needed = BTreeMap::from([("unit web".to_owned(), "Web".to_owned())]);
         let check = |systemctl: &str| {
