@@ -100,13 +100,16 @@ fn node_rejoins_after_it_was_lost_with_a_promoted_copy() {
 #[test]
 #[ignore = "slow: ./check full ignored"]
 fn commands_wait_for_slow_notifications() {
+    if !std::path::Path::new("/usr/lib/ocf/resource.d/pacemaker/Stateful").exists() {
+        return lab::skip("apt-get install pacemaker-resource-agents");
+    }
     let Some(it) = Fixture::start(3) else { return };
     let state = "/var/lib/postgresql/stateful";
-    create_role(&it, "ocf:heartbeat:Stateful", &format!("state={state} notify_delay=3"));
+    create_role(&it, "ocf:pacemaker:Stateful", &format!("state={state} notify_delay=3"));
     for kind in ["group", "resource"] {
-        let is_promoted = |node: &&str| it.sh(node, &format!("cat {state}")) == "master";
+        let is_promoted = |node: &&str| it.sh(node, &format!("cat {state}")) == "Promoted";
         let node = lab::NODES.into_iter().find(is_promoted).unwrap();
-        it.sh(node, &format!("quorate {kind} offline DB-replica@{node} --yes && test ! -e {state}"));
+        it.sh(node, &format!("quorate {kind} offline DB-replica@{node} && test ! -e {state}"));
         it.sh(node, &format!("quorate {kind} online DB-replica@{node} && test -e {state}"));
         it.sh(node, "quorate group online DB");
     }
