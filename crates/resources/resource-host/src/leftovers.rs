@@ -212,3 +212,32 @@ fn self_and_ancestors() -> io::Result<BTreeSet<i32>> {
     }
     Ok(pids)
 }
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use nix::sched::{CloneFlags, unshare};
+
+    #[test]
+    fn cleanup_waits_for_the_owner_of_a_gate() {
+        // Only the test's own thread enters the namespace.
+        if let Err(error) = unshare(CloneFlags::CLONE_NEWNET) {
+            return lab::skip(format!("it needs a network namespace ({error})"));
+        }
+        let dir = tempfile::tempdir().unwrap();
+        let name = gate_name(dir.path());
+        let owner = gate::create(&name, Some(gate::Form::Nftables)).unwrap();
+        if gate::remove_leftovers(&name).is_ok() {
+            return lab::skip("tables that belong to a process need Linux 6.9");
+        }
+        std::fs::write(dir.path().join("resource-host.addresses"), "192.0.2.1/24\n").unwrap();
+        std::thread::scope(|scope| {
+            let cleanup = scope.spawn(|| remove_addresses(dir.path()));
+            let has_ended = lab::wait::within(CLEANUP_TIMEOUT / 10, || cleanup.is_finished().then_some(()));
+            assert_eq!(has_ended, None);
+            drop(owner);
+            cleanup.join().unwrap().unwrap();
+        });
+        assert!(journal::is_empty(dir.path()));
+    }
+}
