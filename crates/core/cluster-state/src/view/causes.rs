@@ -42,6 +42,9 @@ impl State {
             return message!(ItHasNoResources).to_string();
         }
         let state = self.group_state(group);
+        if let Some(deferral) = self.deferral_statement(group).filter(|_| state == GroupState::Pending) {
+            return deferral.text;
+        }
         if self.is_on_standby(group) {
             return format!("on standby, because {}", self.standby_reason(group));
         }

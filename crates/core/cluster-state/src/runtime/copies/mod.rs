@@ -107,10 +107,14 @@ impl State {
             })
     }
 
-    /// Returns whether a group that needs the node's copy may be running there.
-    fn has_running_dependents(&self, template: GroupId, node: NodeId) -> bool {
+    /// Returns a group that needs the node's copy and may be running there.
+    pub(super) fn running_dependent(&self, template: GroupId, node: NodeId) -> Option<GroupId> {
         let mut dependents = self.config.template_dependents(template).into_iter();
-        dependents.any(|group| self.group(group).owner == node && self.group_may_be_running(group))
+        dependents.find(|group| self.group(*group).owner == node && self.group_may_be_running(*group))
+    }
+
+    fn has_running_dependents(&self, template: GroupId, node: NodeId) -> bool {
+        self.running_dependent(template, node).is_some()
     }
 
     /// Returns whether the group is a copy that must neither stop nor restart yet (policies 33.8).

@@ -1,6 +1,8 @@
 //! Explains a template by the states of its copies.
 
 use super::{Explanation, Statement};
+use crate::config::GroupKind;
+use crate::next_command::group_command;
 use crate::state::State;
 use api::keys::Object;
 use model::{GroupId, NodeId, message};
@@ -30,6 +32,25 @@ impl State {
             obstacles: missing.into_iter().map(of_copy).chain(offline).collect(),
             ..self.base_explanation(object, state, summary)
         }
+    }
+
+    /// Explains what the start or stop of a copy is waiting for, if anything.
+    pub(crate) fn deferral_statement(&self, copy: GroupId) -> Option<Statement> {
+        let GroupKind::Copy { template, node } = self.config.kind(copy) else { return None };
+        if !self.group(copy).has_deferred_steps {
+            return None;
+        }
+        Some(match self.running_dependent(template, node).filter(|_| self.copy_waits_for_dependents(copy)) {
+            Some(dependent) => {
+                let (name, node) = (&self.config.group(dependent).name, self.node_name(node));
+                Statement::new(format!("It waits until group \"{name}\", which needs it, has stopped on {node}."))
+                    .with_rule("policies 33.8")
+                    .next(self.explain_group_command(dependent))
+            }
+            None => Statement::new("It waits until the online copies have been notified.")
+                .with_rule("policies 34.5")
+                .next(group_command("show", &self.config.group(template).name)),
+        })
     }
 
     pub(crate) fn describe_copies(&self, template: GroupId) -> String {

@@ -41,6 +41,9 @@ impl State {
         if config.deleting {
             return format!("{prefix}, and is being deleted.");
         }
+        if let Some(deferral) = self.deferral_statement(id).filter(|_| state == GroupState::Pending) {
+            return format!("{prefix}. {}", deferral.text);
+        }
         if runtime.standby {
             return format!("{prefix}, and is on standby because {}.", self.standby_reason(id));
         }
@@ -131,6 +134,7 @@ impl State {
             found.extend(self.unterminated_on(wait.node));
         }
         found.extend(waiting.map(|waiting| self.wait_statement(id, waiting)));
+        found.extend(self.deferral_statement(id));
         if self.group_desired_online(id) {
             found.extend(self.resources_of(id).iter().filter_map(|resource| self.resource_obstacle(*resource)));
         } else {

@@ -57,6 +57,7 @@ impl State {
         let mut found: Vec<Statement> =
             waiting.iter().map(|waiting| self.wait_statement(config.group, waiting)).collect();
         found.extend(self.resource_obstacle(id));
+        found.extend(self.deferral_statement(config.group));
         if self.ignores_failures(id) && runtime.recovery != Recovery::AfterMaintenance {
             let text = "It is in maintenance mode: its health checks are ignored, and it is not recovered.";
             let next = self.end_maintenance_command(id);

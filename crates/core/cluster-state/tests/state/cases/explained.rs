@@ -17,6 +17,9 @@ use ObjectKind::{Cluster, Group, Network, Node, Resource};
 type Scenario = (&'static str, usize, ObjectKind, &'static str, &'static str, &'static str);
 
 const STUCK: &[Scenario] = &[
+    ("34-roles/pending-while-waiting", 1, Group, "Copies@n3", "copies have been notified", "group show Copies"),
+    ("34-roles/pending-while-waiting", 5, Resource, "db@n3", "copies have been notified", "group show Copies"),
+    ("34-roles/pending-while-waiting", 11, Group, "Copies@n1", "\"DB\", which needs it, has stopped", "explain DB"),
     ("8-start/waits-for-the-preferred-node", 1, Group, "Web", "It prefers n2, which is down", "group online Web"),
     (
         "8-start/levels-one-after-the-other",
