@@ -106,6 +106,10 @@ impl Apply<'_> {
         if version.level == model::Feature::WatchdogFencing.since().level {
             self.store_terminate_limits();
         }
+        if version.level == model::Feature::PendingCopies.since().level {
+            // A copy may be waiting already.
+            self.dirty.extend(self.state.config.groups.keys().filter(|group| self.state.config.is_copy(**group)));
+        }
         self.hasten_retries();
         self.announce_upgrade(upgrade_flag::NODE_COMMIT);
         self.record_phase(4, "InstallingNewComponents", message!(DatabaseHasNewForm));
