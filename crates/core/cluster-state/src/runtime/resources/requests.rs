@@ -20,6 +20,7 @@ impl Apply<'_> {
         let flags = OnlineResourceFlags::from_bits(flags)?;
         if self.state.config.is_in_template(resource) && !flags.has(OnlineResourceFlags::DO_NOT_UPDATE_PERSISTENT_STATE)
         {
+            self.state.check_copies_not_shutting_down(self.state.config.resource(resource).group)?;
             return Ok(self.online_copies(resource));
         }
         self.state.check_runs_itself(self.state.config.resource(resource).group)?;
