@@ -8,7 +8,7 @@ use crate::runtime::resources::dependency_order::is_active;
 use crate::state::State;
 use api::keys::Object;
 use model::flags::OfflineResourceFlags;
-use model::{Feature, GroupId, Refused, ResourceId, ResourceState, Win32Code, message};
+use model::{GroupId, Refused, ResourceId, ResourceState, Win32Code, message};
 
 impl Apply<'_> {
     pub(crate) fn request_template(&mut self, template: GroupId, online: bool) -> Reply {
@@ -63,13 +63,6 @@ impl Apply<'_> {
 }
 
 impl State {
-    /// Refuses to bring a template online while a shutdown is stopping its copies. Those that are still online would pass
-    /// for a success.
-    pub(crate) fn check_copies_not_shutting_down(&self, template: GroupId) -> Result<(), Refused> {
-        let is_running = self.config.copies_of(template).any(|(_, copy)| self.group_may_be_running(copy));
-        if is_running && self.supports(Feature::OrderedShutdown) { self.check_not_shutting_down() } else { Ok(()) }
-    }
-
     /// Refuses a request that makes no sense for a template.
     pub(crate) fn check_runs_itself(&self, group: GroupId) -> Result<(), Refused> {
         if !self.config.is_template(group) {

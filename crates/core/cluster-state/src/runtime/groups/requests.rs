@@ -21,7 +21,7 @@ impl Apply<'_> {
     pub(crate) fn online_group(&mut self, group: GroupId, node: Option<NodeId>, flags: u32) -> Result<Reply, Refused> {
         let flags = OnlineGroupFlags::from_bits(flags)?;
         if self.state.config.is_template(group) && node.is_none() {
-            self.state.check_copies_not_shutting_down(group)?;
+            self.state.check_not_stopping_for_shutdown(group)?;
             return Ok(self.request_template(group, true));
         }
         self.state.check_runs_itself(group)?;

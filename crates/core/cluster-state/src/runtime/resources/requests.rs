@@ -18,9 +18,9 @@ impl Apply<'_> {
     /// Brings the resource and its providers online. Refuses with 87, 5012, 5023, 5960, 5005, 70, 5015.
     pub(crate) fn online_resource(&mut self, resource: ResourceId, flags: u32) -> Result<Reply, Refused> {
         let flags = OnlineResourceFlags::from_bits(flags)?;
+        self.state.check_not_stopping_for_shutdown(self.state.config.resource(resource).group)?;
         if self.state.config.is_in_template(resource) && !flags.has(OnlineResourceFlags::DO_NOT_UPDATE_PERSISTENT_STATE)
         {
-            self.state.check_copies_not_shutting_down(self.state.config.resource(resource).group)?;
             return Ok(self.online_copies(resource));
         }
         self.state.check_runs_itself(self.state.config.resource(resource).group)?;
