@@ -100,7 +100,7 @@ impl RunningAttempt {
     /// (policies 13.15).
     async fn report_if_stopped_by_hand(&self, terminations: &Terminations) {
         if self.maintenance.is_on()
-            && let Some(failure) = terminations.check_stopped(&self.start, CHECK_TIMEOUT).await
+            && let Some(failure) = terminations.check_stopped(&self.start, &self.processes, CHECK_TIMEOUT).await
         {
             self.reporter.report_unhealthy(&failure);
         }

@@ -30,7 +30,7 @@ use std::fs;
 use std::io;
 use std::path::PathBuf;
 use std::rc::Rc;
-use std::time::Duration;
+use std::time::{Duration, Instant};
 use tokio::sync::watch;
 use tokio::task::{JoinSet, spawn_blocking, spawn_local};
 
@@ -129,15 +129,25 @@ impl Terminations {
         true
     }
 
-    /// Asks a recorded script or agent without processes whether its service runs, and returns the failure if it says no.
-    pub(crate) async fn check_stopped(&self, start: &Start, limit: Duration) -> Option<Failure> {
+    /// Asks a recorded script or agent whether its service runs, and returns the failure if it says no. One with
+    /// background processes is not asked: those are frozen, so its check could fail although nobody has stopped it.
+    pub(crate) async fn check_stopped(
+        &self,
+        start: &Start,
+        processes: &AttemptProcesses,
+        limit: Duration,
+    ) -> Option<Failure> {
         let is_external = self.is_recorded(start.resource)
-            && !self.context_factory.spawner.children.has_processes(start.resource)
+            && !processes.has_background_processes()
             && (fold::equals(&start.type_name, generic_script::TYPE.name)
                 || AgentName::parse(&start.type_name).is_ok());
         if !is_external {
             return None;
         }
+        // A regular check may have been frozen, and may hold a lock that this one needs.
+        let started = Instant::now();
+        tokio::time::timeout(limit, processes.kill_all()).await.ok()?;
+        let limit = limit.checked_sub(started.elapsed())?;
         match self.call(start.clone(), limit, |it, context| it.is_alive(context)).await {
             Err(CallError::Failed(message)) => Some(Failure::new(Win32Code::ERROR_RESOURCE_FAILED, message)),
             // Without an answer in time, the last regular check stands.

@@ -78,8 +78,14 @@ pub(crate) struct AttemptProcesses {
     kept: KeptRuns,
 }
 
-/// The programs of an attempt that have left processes in the background.
-type KeptRuns = Rc<RefCell<Vec<Rc<ProgramRun>>>>;
+/// A program of an attempt that may have left processes in the background.
+struct KeptRun {
+    run: Rc<ProgramRun>,
+    /// It has left some, and the service is declared to run nowhere else.
+    must_stay_ours: bool,
+}
+
+type KeptRuns = Rc<RefCell<Vec<KeptRun>>>;
 
 impl AttemptProcesses {
     pub(crate) fn new(spawner: Rc<Spawner>, owner: Owner, policy: SpawnPolicy) -> AttemptProcesses {
@@ -109,7 +115,13 @@ impl AttemptProcesses {
 
     fn have_kept_exited(&self) -> bool {
         let kept = self.kept.borrow();
-        !kept.is_empty() && kept.iter().all(|run| run.is_gone())
+        let mut ours = kept.iter().filter(|it| it.must_stay_ours).peekable();
+        ours.peek().is_some() && ours.all(|it| it.run.is_gone())
+    }
+
+    /// Returns whether a call that has returned still has processes, such as a daemon.
+    pub(crate) fn has_background_processes(&self) -> bool {
+        self.kept.borrow().iter().any(|it| !it.run.is_gone())
     }
 
     /// Sets the read delay for programs started from now on. They run immediately, but their events are read only after
@@ -389,9 +401,10 @@ impl Process for HostedProcess {
     fn keep(mut self: Box<Self>, must_stay_ours: bool) -> Call<'static, ()> {
         self.detached = true;
         Box::pin(async move {
-            if must_stay_ours && self.leftover_count().await > 0 {
-                self.kept.borrow_mut().push(Rc::clone(&self.run));
-            }
+            let must_stay_ours = must_stay_ours && self.leftover_count().await > 0;
+            let mut kept = self.kept.borrow_mut();
+            kept.retain(|it| it.must_stay_ours || !it.run.is_gone());
+            kept.push(KeptRun { run: Rc::clone(&self.run), must_stay_ours });
         })
     }
 }

@@ -154,6 +154,35 @@ async fn service_that_was_just_stopped_in_maintenance_is_reported_before_its_abo
 }
 
 #[tokio::test(flavor = "current_thread")]
+async fn frozen_check_does_not_prevent_the_last_check_in_maintenance() {
+    let Some((node, mut host, _)) = writer().await else { return };
+    let body = "case $1 in
+        looks-alive) exec 9>$D/lock; flock 9; echo $$ >$D/check; sleep 1000;;
+        is-alive) flock $D/lock false;;
+    esac";
+    host.bring_online(Start { is_alive_ms: 3_600_000, looks_alive_ms: 20, ..needs_terminate(&node, body) }).await;
+    host.send_maintain(2, 1, true).await;
+    assert!(is_running(node.number("check")));
+    host.expire().await;
+    host.send(Message::StayFrozen(Nothing {})).await;
+    host.receive_until(|host| !host.aborted.is_empty()).await;
+    assert!(calls(&node).ends_with(&["looks-alive", "is-alive", "terminate"].map(String::from)), "{:?}", calls(&node));
+    assert_eq!(status(&host.report(2).await), "unhealthy");
+}
+
+#[tokio::test(flavor = "current_thread")]
+async fn frozen_daemon_is_not_checked_in_maintenance() {
+    let Some((node, mut host, _)) = writer().await else { return };
+    let start = needs_terminate(&node, "test $1 != online || { sleep 1000 & }");
+    host.bring_online(Start { is_alive_ms: 3_600_000, looks_alive_ms: 3_600_000, ..start }).await;
+    host.send_maintain(2, 1, true).await;
+    host.expire().await;
+    host.send(Message::StayFrozen(Nothing {})).await;
+    host.receive_until(|host| !host.aborted.is_empty()).await;
+    assert!(calls(&node).ends_with(&["online".into(), "terminate".into()]), "{:?}", calls(&node));
+}
+
+#[tokio::test(flavor = "current_thread")]
 async fn host_releases_if_others_wait_and_its_service_hangs() {
     let Some((node, mut host, pid)) = writer().await else { return };
     host.bring_online(needs_terminate(&node, "exit 0")).await;
