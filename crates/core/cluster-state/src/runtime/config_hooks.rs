@@ -34,6 +34,7 @@ impl GroupRuntime {
             left_after_fault: Vec::new(),
             frozen_on: None,
             leave_at: None,
+            grace_steps_left: 0,
             shutting_down: false,
             has_deferred_steps: false,
             state: GroupState::Offline,

@@ -270,6 +270,8 @@ pub struct GroupRuntime {
     /// When the group leaves an owner that has no carrier or is stopping, unless the other nodes turn out to be no better
     /// off by then (policies 12.47, 36.2).
     pub leave_at: Option<ClusterTime>,
+    /// How often `leave_at` is set again before the group leaves.
+    pub grace_steps_left: u32,
     /// The owner is stopping, and it is this group's turn to go offline (policies 12.42).
     pub shutting_down: bool,
     /// A start or stop in this copy is due, but waits for its dependents or for notifications (policies 33.8, 34.5).

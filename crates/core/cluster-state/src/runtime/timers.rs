@@ -29,7 +29,7 @@ impl Apply<'_> {
                 Timer::StartLevel => self.level_wait_expired(),
                 Timer::StartDelay(group) => self.start_delay_expired(group),
                 Timer::Resiliency(node) => self.resiliency_period_expired(node),
-                Timer::LeaveOwner(group) => self.leave_owner_due(group),
+                Timer::LeaveOwner(group) => self.leave_owner_due(group, at),
                 Timer::Update => self.update_timer_expired(),
                 Timer::RestartGate(copy) => self.restart_gate_timer_expired(copy),
                 Timer::LocalHour => self.handle_full_hour(),

@@ -338,6 +338,8 @@ pub struct Group {
     pub left_after_fault: ::prost::alloc::vec::Vec<u32>,
     #[prost(bool, tag = "1026")]
     pub has_deferred_steps: bool,
+    #[prost(uint32, tag = "1027")]
+    pub grace_steps_left: u32,
 }
 /// Leftovers that may still run on a node that the group has left.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, ::prost::Message)]

@@ -203,6 +203,7 @@ fn add_groups(runtime: &mut Runtime) {
         failed_on: [NodeId(2)].into(),
         left_after_fault: [NodeId(3)].into(),
         has_deferred_steps: true,
+        grace_steps_left: 3,
         frozen_on: Some((NodeId(2), ClusterTime(7))),
         leave_at: Some(ClusterTime(8)),
         shutting_down: true,

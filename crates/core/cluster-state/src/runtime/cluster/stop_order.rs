@@ -22,7 +22,7 @@ impl Apply<'_> {
             state.groups_to_stop(node).filter(|id| state.supports(Feature::OrderedShutdown) && is_needed(id));
         let at = state.time.plus_ms(SIMULTANEOUS_MS);
         for id in Vec::from_iter(providers) {
-            self.change_group(id, |group| group.leave_at = Some(at));
+            self.change_group(id, |group| (group.leave_at, group.grace_steps_left) = (Some(at), 0));
         }
     }
 

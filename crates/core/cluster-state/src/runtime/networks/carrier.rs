@@ -5,7 +5,11 @@
 use crate::apply::Apply;
 use crate::runtime::resources::preconditions::OWNER_GRACE_MS;
 use crate::state::State;
-use model::{Feature, GroupId, NodeId, ResourceId, ResourceState};
+use model::{ClusterTime, Feature, GroupId, NodeId, ResourceId, ResourceState};
+
+/// The grace period is counted in ticks, each of which has to be committed before the next is proposed. The clock of a
+/// leader keeps running until it notices a pause, so one deadline would pass while no node can report its carrier.
+const GRACE_STEPS: u32 = 5;
 
 impl Apply<'_> {
     /// Starts or cancels the grace periods, after a change of adapters or of the nodes that could take a group.
@@ -23,16 +27,21 @@ impl Apply<'_> {
         if can_move != self.state.group(id).leave_at.is_some()
             && !self.state.is_about_to_stop(self.state.group(id).owner)
         {
-            // A needless move of a bare address costs little.
-            let grace_ms = if self.state.move_stops_application(id) { OWNER_GRACE_MS } else { OWNER_GRACE_MS / 2 };
-            let at = can_move.then(|| self.state.time.plus_ms(grace_ms));
-            self.change_group(id, |group| group.leave_at = at);
+            let at = can_move.then(|| self.state.time.plus_ms(self.state.grace_step_ms(id)));
+            self.change_group(id, |group| (group.leave_at, group.grace_steps_left) = (at, GRACE_STEPS - 1));
         }
     }
 
     /// Handles [`GroupRuntime::leave_at`](crate::runtime::GroupRuntime::leave_at). On a stopping node, the drain then
     /// moves the group.
-    pub(crate) fn leave_owner_due(&mut self, id: GroupId) {
+    pub(crate) fn leave_owner_due(&mut self, id: GroupId, due: ClusterTime) {
+        if let Some(steps_left) = self.state.group(id).grace_steps_left.checked_sub(1) {
+            let (now, step_ms) = (self.state.time, self.state.grace_step_ms(id));
+            // The usual delays of ticks do not add up.
+            let from = if now.since_ms(due) < step_ms { due } else { now };
+            let at = Some(from.plus_ms(step_ms));
+            return self.change_group(id, |group| (group.leave_at, group.grace_steps_left) = (at, steps_left));
+        }
         self.change_group(id, |group| group.leave_at = None);
         if let Some((address, network)) = self.state.address_without_carrier(id) {
             self.move_cut_off_address(address, &network, "policies 36.2");
@@ -56,6 +65,12 @@ impl State {
         let groups = self.config.groups.values().filter(|it| it.failback_allowed || self.depends_on_node_health(it.id));
         let pairs = groups.flat_map(|group| self.staying_nodes().map(|node| (group.id, node)));
         pairs.filter(|(group, node)| self.lacks_link(*group, *node)).collect()
+    }
+
+    fn grace_step_ms(&self, group: GroupId) -> u64 {
+        // A needless move of a bare address costs little.
+        let grace_ms = if self.move_stops_application(group) { OWNER_GRACE_MS } else { OWNER_GRACE_MS / 2 };
+        grace_ms / u64::from(GRACE_STEPS)
     }
 
     fn address_without_carrier(&self, group: GroupId) -> Option<(ResourceId, String)> {
