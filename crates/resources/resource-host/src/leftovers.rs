@@ -24,6 +24,8 @@ const CLEANUP_TIMEOUT: Duration = Duration::from_secs(10);
 const POLL_INTERVAL: Duration = Duration::from_millis(5);
 /// Time that a host needs for its release besides the calls of `terminate`.
 const RELEASE_MARGIN: Duration = Duration::from_secs(3);
+/// Time that a host gets to send Released after its last `terminate`. It exits as soon as a peer acknowledges that.
+const RELEASED_GRACE_PERIOD: Duration = Duration::from_secs(1);
 const RELEASE_POLL_INTERVAL: Duration = Duration::from_millis(50);
 
 #[derive(Debug)]
@@ -120,20 +122,23 @@ pub fn kill_applications(state_dir: &Path) -> io::Result<()> {
 }
 
 /// Blocks while the host of an earlier incarnation may be in a call of `terminate`. Other nodes count its time from the
-/// first call, so it must not be killed and begun again.
+/// first call, so it must not be killed and begun again. The host also gets to confirm the stop, because the new
+/// incarnation may be unable to reach the log.
 pub fn wait_for_terminate(state_dir: &Path) -> io::Result<()> {
     let state_dir = canonical(&std::path::absolute(state_dir)?)?;
     let mut limits = BTreeMap::<_, Duration>::new();
     for record in read_records(&state_dir)?.values() {
         *limits.entry(record.start.group).or_default() += record.start.release_timeout();
     }
-    let deadline = Instant::now() + limits.into_values().max().unwrap_or_default() + RELEASE_MARGIN;
+    let mut deadline = Instant::now() + limits.into_values().max().unwrap_or_default() + RELEASE_MARGIN;
     let marked = EnvMarker { node_dir: &state_dir, incarnation: None }.find()?;
     for host in marked.into_iter().filter(|pid| runs_subcommand(*pid, &[subcommands::HOST])) {
         while os::process::stat(host)?.is_some_and(|process| !process.exited && !process.stopped)
-            && need_terminate(&state_dir)
             && Instant::now() < deadline
         {
+            if !need_terminate(&state_dir) {
+                deadline = deadline.min(Instant::now() + RELEASED_GRACE_PERIOD);
+            }
             sleep(RELEASE_POLL_INTERVAL);
         }
     }

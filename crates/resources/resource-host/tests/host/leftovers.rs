@@ -1,5 +1,6 @@
 //! Cleanup of orphaned processes, and of the leftovers of an earlier incarnation.
 
+use crate::scripts::script;
 use crate::support::{Host, Node, eventually, is_running, shell, signal, status};
 use resource_host::leftovers;
 use rustix::process::Signal;
@@ -158,4 +159,24 @@ async fn cleanup_kills_an_earlier_host_but_spares_other_nodes() {
 #[test]
 fn new_node_has_no_leftovers() {
     assert_eq!(leftovers::clean_up(std::path::Path::new("/no/such/directory")).unwrap(), Vec::<i32>::new());
+}
+
+#[tokio::test(flavor = "current_thread")]
+async fn host_confirms_its_terminate_before_it_is_cleaned_up() {
+    let node = Node::new();
+    let mut host = Host::start(&node).await;
+    host.bring_online(script(&node, 1, 1, "exit 0")).await;
+    let mut child = host.close();
+    let dir = node.dir.path().to_owned();
+    let cleanup = std::thread::spawn(move || {
+        leftovers::wait_for_terminate(&dir).unwrap();
+        leftovers::clean_up(&dir).unwrap();
+    });
+    // The first datagrams may be lost, so the host has to live long enough to repeat them.
+    let first = node.released().0;
+    for _ in 0..3 {
+        assert_eq!(node.released().0, first);
+    }
+    cleanup.join().unwrap();
+    child.wait().unwrap();
 }
