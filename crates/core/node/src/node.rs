@@ -132,7 +132,8 @@ pub struct Node {
     pub(crate) was_member: bool,
     has_proposed_form: bool,
     join_retry_at: BootTime,
-    tick_retry_at: BootTime,
+    /// Set from the proposal of a tick until the next commit.
+    tick_retry_at: Option<BootTime>,
     latency_retry_at: BootTime,
     pub(crate) ended: Option<EndCause>,
 }
@@ -197,7 +198,7 @@ impl Node {
             was_member: false,
             has_proposed_form: false,
             join_retry_at: BootTime(0),
-            tick_retry_at: BootTime(0),
+            tick_retry_at: None,
             latency_retry_at: BootTime(0),
             ended: None,
         })
@@ -440,7 +441,7 @@ impl Node {
                 self.apply(entry, last.index, effects, touched);
             }
             self.consensus.applied(self.state.index().max(last.index));
-            self.tick_retry_at = BootTime(0);
+            self.tick_retry_at = None;
             effects.published = Some(self.state.clone());
         }
         for (round, index) in ready.reads {

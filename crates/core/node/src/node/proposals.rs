@@ -99,6 +99,12 @@ impl Node {
         }
     }
 
+    /// A tick is not repeated while it may still be in the log. Ticks that piled up there during a pause would use up the
+    /// grace period for a lost carrier (policies 36.2).
+    fn may_tick(&self, now: Now) -> bool {
+        self.tick_retry_at.is_none_or(|at| now.boot >= at && self.status.commit_index >= self.status.last_index)
+    }
+
     fn drive_leader(&mut self, now: Now) {
         if self.agent.is_stopping() {
             self.transfer_leadership(now.boot);
@@ -113,8 +119,8 @@ impl Node {
         self.clock.advance(self.state.time(), now.boot);
         let time = self.clock.now(self.state.time(), now.boot);
         let needs_tick = |due| cluster_clock::needs_tick(self.state.time(), time, due);
-        if self.state.next_due().is_some_and(needs_tick) && now.boot >= self.tick_retry_at {
-            self.tick_retry_at = now.boot.plus_ms(TICK_RETRY_MS);
+        if self.state.next_due().is_some_and(needs_tick) && self.may_tick(now) {
+            self.tick_retry_at = Some(now.boot.plus_ms(TICK_RETRY_MS));
             self.block_overdue_stops(now, time);
             self.proposals.push(LogCommand::Tick);
         }
