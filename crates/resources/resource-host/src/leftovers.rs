@@ -108,8 +108,28 @@ pub fn clean_up(state_dir: &Path) -> Result<Vec<i32>, CleanupError> {
     }
 }
 
+/// Returns whether an earlier incarnation has yet to terminate something, or its host may still be sending Released.
+pub fn is_release_pending(state_dir: &Path) -> io::Result<bool> {
+    Ok(need_terminate(state_dir) || has_running_host(&find_hosts(state_dir)?)?)
+}
+
+fn find_hosts(state_dir: &Path) -> io::Result<Vec<i32>> {
+    let state_dir = canonical(&std::path::absolute(state_dir)?)?;
+    let marked = EnvMarker { node_dir: &state_dir, incarnation: None }.find()?;
+    Ok(marked.into_iter().filter(|pid| runs_subcommand(*pid, &[subcommands::HOST])).collect())
+}
+
+fn has_running_host(hosts: &[i32]) -> io::Result<bool> {
+    for host in hosts {
+        if os::process::stat(*host)?.is_some_and(|process| !process.exited && !process.stopped) {
+            return Ok(true);
+        }
+    }
+    Ok(false)
+}
+
 /// Returns whether something is left that only `terminate` can stop. Records that cannot be read count.
-pub fn need_terminate(state_dir: &Path) -> bool {
+fn need_terminate(state_dir: &Path) -> bool {
     !read_records(state_dir).is_ok_and(|records| records.is_empty())
 }
 
@@ -124,23 +144,18 @@ pub fn kill_applications(state_dir: &Path) -> io::Result<()> {
 /// Blocks while the host of an earlier incarnation may be in a call of `terminate`. Other nodes count its time from the
 /// first call, so it must not be killed and begun again. The host also gets to confirm the stop, because the new
 /// incarnation may be unable to reach the log.
-pub fn wait_for_terminate(state_dir: &Path) -> io::Result<()> {
-    let state_dir = canonical(&std::path::absolute(state_dir)?)?;
+pub fn wait_for_release(state_dir: &Path) -> io::Result<()> {
     let mut limits = BTreeMap::<_, Duration>::new();
-    for record in read_records(&state_dir)?.values() {
+    for record in read_records(state_dir)?.values() {
         *limits.entry(record.start.group).or_default() += record.start.release_timeout();
     }
     let mut deadline = Instant::now() + limits.into_values().max().unwrap_or_default() + RELEASE_MARGIN;
-    let marked = EnvMarker { node_dir: &state_dir, incarnation: None }.find()?;
-    for host in marked.into_iter().filter(|pid| runs_subcommand(*pid, &[subcommands::HOST])) {
-        while os::process::stat(host)?.is_some_and(|process| !process.exited && !process.stopped)
-            && Instant::now() < deadline
-        {
-            if !need_terminate(&state_dir) {
-                deadline = deadline.min(Instant::now() + RELEASED_GRACE_PERIOD);
-            }
-            sleep(RELEASE_POLL_INTERVAL);
+    let hosts = find_hosts(state_dir)?;
+    while has_running_host(&hosts)? && Instant::now() < deadline {
+        if !need_terminate(state_dir) {
+            deadline = deadline.min(Instant::now() + RELEASED_GRACE_PERIOD);
         }
+        sleep(RELEASE_POLL_INTERVAL);
     }
     Ok(())
 }
@@ -231,7 +246,7 @@ mod tests {
         }
         let dir = tempfile::tempdir().unwrap();
         let name = gate_name(dir.path());
-        let owner = gate::create(&name, Some(gate::Form::Nftables)).unwrap();
+        let Ok(owner) = gate::create(&name, Some(gate::Form::Nftables)) else { return lab::skip("it needs nftables") };
         if gate::remove_leftovers(&name).is_ok() {
             return lab::skip("tables that belong to a process need Linux 6.9");
         }

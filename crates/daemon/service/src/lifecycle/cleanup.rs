@@ -8,12 +8,12 @@ use std::time::Duration;
 
 const RETRY_DELAY: Duration = Duration::from_secs(1);
 
-/// Cleans up at once and returns true, unless a resource needs its `terminate`. That can take long, and meanwhile the
+/// Cleans up at once and returns true, unless a release is pending. A `terminate` can take long, and meanwhile the
 /// node has to vote, and to show that it is alive (leases 34).
 pub fn begin(state_dir: &Path) -> Result<bool, CleanupError> {
     // Volumes first, because processes may be blocked on them.
     shared_volume::abandon(&resource_types::volumes_directory(state_dir))?;
-    if leftovers::need_terminate(state_dir) {
+    if leftovers::is_release_pending(state_dir)? {
         leftovers::kill_applications(state_dir)?;
         return Ok(false);
     }
@@ -23,7 +23,7 @@ pub fn begin(state_dir: &Path) -> Result<bool, CleanupError> {
 /// Does what [`begin`] has left, however long it takes, and then sends [`Event::CleanedUp`].
 pub fn finish_in_background(state_dir: PathBuf, events: EventSender) {
     spawn_thread("cleanup", move || {
-        if let Err(error) = leftovers::wait_for_terminate(&state_dir) {
+        if let Err(error) = leftovers::wait_for_release(&state_dir) {
             tracing::warn!(%error, "a `terminate` of the previous incarnation cannot be waited for, and is called again");
         }
         while let Err(error) = kill_all(&state_dir) {

@@ -172,7 +172,7 @@ struct OpenedService {
 /// The resource host that the service finds when it starts.
 enum EarlierHost {
     Gone,
-    /// That of an earlier incarnation, which may still be calling `terminate`.
+    /// That of an earlier incarnation, which may still be calling `terminate` or sending Released.
     Terminating,
     Inherited(RunningHost),
 }

@@ -168,15 +168,17 @@ async fn host_confirms_its_terminate_before_it_is_cleaned_up() {
     host.bring_online(script(&node, 1, 1, "exit 0")).await;
     let mut child = host.close();
     let dir = node.dir.path().to_owned();
+    let first = node.released().0;
+    assert!(leftovers::is_release_pending(&dir).unwrap());
     let cleanup = std::thread::spawn(move || {
-        leftovers::wait_for_terminate(&dir).unwrap();
+        leftovers::wait_for_release(&dir).unwrap();
         leftovers::clean_up(&dir).unwrap();
     });
     // The first datagrams may be lost, so the host has to live long enough to repeat them.
-    let first = node.released().0;
     for _ in 0..3 {
         assert_eq!(node.released().0, first);
     }
     cleanup.join().unwrap();
+    assert!(!leftovers::is_release_pending(node.dir.path()).unwrap());
     child.wait().unwrap();
 }
