@@ -7,12 +7,15 @@ use crate::shell;
 use crate::view::{GroupView, ResourceView};
 use indicatif::{ProgressBar, ProgressStyle};
 use model::release::STOP_FAILED;
-use model::{GroupState, NodeState, ResourceState, Win32Code};
+use model::{GroupState, NodeState, ObjectKind, ResourceState, Win32Code};
 use std::time::{Duration, Instant};
 
 /// An object that stays this long in a stable state other than the goal is considered stuck there. This is longer than
 /// the default RestartDelay.
 const STALL_TIMEOUT: Duration = Duration::from_secs(2);
+
+/// The rules by which a copy waits for its dependents or for notifications.
+const DEFERRAL_RULES: [&str; 2] = ["policies 33.8", "policies 34.5"];
 
 /// Tick interval of the spinner.
 const TICK: Duration = Duration::from_millis(100);
@@ -138,6 +141,7 @@ pub(crate) async fn group(
         let remaining = session.global.timeout.saturating_sub(started.elapsed());
         match session.client.wait_for_group(&before.id, until, remaining).await {
             Ok(now) if !goal.is_reached(&before, &now) && waits_for_pending_provider(session, &now).await => {}
+            Ok(now) if !goal.is_reached(&before, &now) && is_pending_despite_failure(session, &now).await => {}
             waited => break waited,
         }
     };
@@ -163,6 +167,21 @@ async fn waits_for_pending_provider(session: &Session<'_>, group: &client::Group
         }
     }
     false
+}
+
+/// A group with a failed resource is Failed even while its other resources start or stop.
+async fn is_pending_despite_failure(session: &Session<'_>, group: &client::GroupView) -> bool {
+    let (client, id) = (&session.client, &group.id);
+    // The queries follow the order of the steps, so that none is missed between two of them.
+    group.state() == GroupState::Failed
+        && (has_deferred_steps(session, id).await
+            || client.resources_of(id).await.is_ok_and(|all| all.iter().any(|it| it.state().is_pending()))
+            || client.group(id).await.is_ok_and(|it| it.state != group.state))
+}
+
+async fn has_deferred_steps(session: &Session<'_>, group: &str) -> bool {
+    let explained = session.client.explain(Some(ObjectKind::Group), group, None).await;
+    explained.is_ok_and(|it| it.obstacles.iter().any(|obstacle| DEFERRAL_RULES.contains(&obstacle.rule.as_str())))
 }
 
 /// Fails if the group has ended up on another node than the one it was sent to, as after a failed start there.
@@ -223,6 +242,9 @@ async fn awaits_its_turn(session: &Session<'_>, resource: &client::ResourceView)
     let (client, group) = (&session.client, &resource.group_id);
     let is_changing =
         |it: &client::ResourceView| it.state().is_pending() || it.id == resource.id && it.state != resource.state;
+    if has_deferred_steps(session, group).await {
+        return true;
+    }
     // A group with a failed resource is never Pending, so its resources count too.
     resource.state() != ResourceState::Failed
         && (client.group(group).await.is_ok_and(|it| it.state() == GroupState::Pending)

@@ -64,3 +64,19 @@ fn only_the_template_is_configuration() {
     }
     sh.prints(&format!("{delete}; quorate revert last; quorate resource list"), "Proxy-app@n2");
 }
+
+#[test]
+fn commands_wait_for_a_slow_step_beside_a_failed_resource() {
+    let dir = tempfile::tempdir().unwrap();
+    let services = bootstrap(dir.path(), 1);
+    let sh = Shell(&services);
+    sh.ok(PROXY);
+    sh.ok(r#"app Slow 'trap "sleep 4; exit" TERM; touch ready; sleep 1000 & wait' HealthCheck='test -e ready'
+        quorate group depend Slow --add Proxy
+        quorate resource create extra --group Proxy --type 'Generic Application'
+        quorate resource set extra CommandLine='sleep 1000' RestartAction=0"#);
+    for object in ["group offline Proxy@n1", "group offline Proxy", "resource offline Proxy-app@n1"] {
+        sh.ok("rm -f ready; quorate group online Proxy Slow; quorate resource fail extra@n1");
+        sh.ok(&format!("quorate {object}; test ! -e up-n1"));
+    }
+}

@@ -5,7 +5,7 @@ use crate::config::GroupKind;
 use crate::next_command::group_command;
 use crate::state::State;
 use api::keys::Object;
-use model::{GroupId, NodeId, message};
+use model::{GroupId, GroupState, NodeId, message};
 
 impl State {
     /// `object` is the template, or one of its resources.
@@ -26,10 +26,15 @@ impl State {
         let (missing, others): (Vec<_>, Vec<_>) =
             self.config.copies_of(template).partition(|copy| should_run && is_missing(copy));
         let offline = self.offline_statement(self.config.group(template)).filter(|_| !should_run);
+        let deferrals = self.config.copies_of(template).filter_map(|(node, copy)| {
+            Some(Statement { node: self.node_name(node), ..self.deferral_statement(copy)? })
+        });
+        // A Pending template needs no more than the summaries of its copies.
+        let deferrals = deferrals.filter(|_| self.group_state(template) == GroupState::Failed);
         let summary = format!("\"{}\" is {state}, with {}.", self.subject(object).name, self.describe_copies(template));
         Explanation {
             nodes: others.into_iter().map(of_copy).collect(),
-            obstacles: missing.into_iter().map(of_copy).chain(offline).collect(),
+            obstacles: missing.into_iter().map(of_copy).chain(deferrals).chain(offline).collect(),
             ..self.base_explanation(object, state, summary)
         }
     }
