@@ -4,3 +4,4 @@ mod fixture;
 mod internal_errors;
 mod joining;
 mod replay;
+mod ticks;
