@@ -70,6 +70,10 @@ struct Connection {
     channel: Option<Channel>,
     /// True once the link is closed permanently.
     closed: bool,
+    /// When the link last came up.
+    up_at: Option<Instant>,
+    /// The link is down, and the last connection that failed was refused.
+    was_refused: bool,
 }
 
 impl Link {
@@ -121,6 +125,15 @@ impl Link {
         self.connection().channel.is_some()
     }
 
+    /// Returns whether the link came up so recently that the peer may still be starting.
+    pub(crate) fn is_new(&self) -> bool {
+        self.connection().up_at.is_some_and(|at| at.elapsed() < HANDSHAKE_TIMEOUT)
+    }
+
+    pub(crate) fn was_refused(&self) -> bool {
+        self.connection().was_refused
+    }
+
     /// Returns a client on the link's connection, if it is up.
     pub(crate) fn client(&self) -> Option<PeerClient<Channel>> {
         self.connection().channel.clone().map(client)
@@ -140,6 +153,10 @@ impl Link {
         let mut connection = self.connection();
         let came_up = !connection.closed && connection.channel.is_none();
         connection.channel = Some(channel).filter(|_| !connection.closed);
+        connection.was_refused = false;
+        if came_up {
+            connection.up_at = Some(Instant::now());
+        }
         if let Some(reachability) = self.reachability().filter(|_| came_up) {
             reachability.link_up();
         }
@@ -321,8 +338,13 @@ impl Link {
         let unavailable = |error: Error| Status::unavailable(error.to_string());
         let keepalive_time = if matches!(self.role, LinkRole::Bulk(_)) { KEEPALIVE_SLOW } else { KEEPALIVE };
         let connecting = tcp_options::connect(&self.address, keepalive_time, ack_timeout);
-        let tcp = tokio::time::timeout(CONNECT_TIMEOUT, connecting).await.map_err(timed_out)?;
-        let opening = tls::open(tcp.map_err(unavailable)?, tls_mode, &self.trust.credentials);
+        let tcp = tokio::time::timeout(CONNECT_TIMEOUT, connecting).await;
+        match &tcp {
+            Ok(Ok(_)) => {}
+            Ok(Err(error)) => self.connection().was_refused = error.kind() == ErrorKind::ConnectionRefused,
+            Err(_) => self.connection().was_refused = false,
+        }
+        let opening = tls::open(tcp.map_err(timed_out)?.map_err(unavailable)?, tls_mode, &self.trust.credentials);
         let opened = tokio::time::timeout(HANDSHAKE_TIMEOUT, opening).await.map_err(timed_out)?;
         let stream = opened.map_err(|error| match tls::is_key_mismatch(&error) {
             true => Status::failed_precondition(error.to_string()),

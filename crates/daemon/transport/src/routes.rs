@@ -126,10 +126,13 @@ impl Routes {
         self.reachability.up.load(Ordering::Relaxed) > 0
     }
 
-    /// Returns the unreachable addresses, if the peer is reachable at another one.
+    /// Returns the unreachable addresses, if the peer is reachable at another one. A refusal does not count while the
+    /// peer may be starting: the network works, and the peer has yet to listen there.
     pub(crate) fn unreachable_addresses(&self) -> impl Iterator<Item = &str> {
         let is_up = self.is_up();
-        self.routes.iter().filter(move |route| is_up && !route.link.is_up()).map(|route| route.link.address.as_str())
+        let may_be_starting = self.routes.iter().any(|route| route.link.is_new());
+        let down = self.routes.iter().map(|route| &route.link).filter(move |link| is_up && !link.is_up());
+        down.filter(move |link| !(may_be_starting && link.was_refused())).map(|link| link.address.as_str())
     }
 }
 

@@ -75,6 +75,8 @@ pub struct EventLoop {
     pub heartbeats: Heartbeats,
     pub peers: Peers,
     pub extra_listeners: ExtraListeners,
+    /// See [`EventLoop::start_serving_peers`].
+    pub primary_hold: Option<oneshot::Sender<()>>,
     pub keys: PeerKeys,
     pub host: Host,
     pub vault: std::sync::Arc<crate::vault::Vault>,
@@ -113,6 +115,7 @@ impl EventLoop {
     pub fn run(mut self, inbox: &Receiver<Event>) -> ExitReason {
         let mut next_tick = clock::boot_time() + self.tick;
         self.step(Vec::new());
+        self.start_serving_peers();
         loop {
             let timeout = Duration::from_nanos(next_tick.since_ns(clock::boot_time()));
             let mut events = Vec::new();

@@ -6,10 +6,15 @@ impl EventLoop {
     /// Updates links, routes and listeners; addresses may change while the members stay the same.
     pub(crate) fn update_addresses(&mut self) {
         self.peers.update_linked_nodes(self.node.status());
-        if self.update_peers() {
-            self.publish_routes();
-        }
-        self.update_extra_listeners();
+        self.update_routes_and_listeners();
+        self.peers.update_ack_timeout(self.loop_state.health.lease_ms);
+    }
+
+    /// Answers in all networks at once, after the log has named them. A node that answers in only one would be
+    /// considered cut off in the others, and would lose its addresses there (policies 16.25).
+    pub(crate) fn start_serving_peers(&mut self) {
+        self.update_routes_and_listeners();
+        drop(self.primary_hold.take());
     }
 
     /// Returns whether the peers have changed. Each change is seen only once, so this is also the place to tell the
@@ -29,10 +34,12 @@ impl EventLoop {
         self.host.update_peers(&self.peers);
     }
 
-    fn update_extra_listeners(&mut self) {
+    fn update_routes_and_listeners(&mut self) {
+        if self.update_peers() {
+            self.publish_routes();
+        }
         if self.extra_listeners.reconcile(&self.peers.extra_addresses) {
             self.heartbeats.set_sockets(self.extra_listeners.heartbeat_sockets());
         }
-        self.peers.update_ack_timeout(self.loop_state.health.lease_ms);
     }
 }

@@ -322,8 +322,9 @@ fn start(
     };
     let service = context.peer_service(keys.trust().clone(), peer_handler(&api, &heartbeats, runtime));
     let (zone, hooks) = background::spawn(runtime, context.instance, &api, link_events, described);
-    let routes = crate::server::serve(runtime, unix, client, peer, api, service.clone(), &events)?;
-    let extra_listeners = ExtraListeners::new(context.settings.peer_listen, service, routes, runtime.handle().clone());
+    let primary = crate::server::serve(runtime, unix, client, peer, api, service.clone(), &events)?;
+    let extra_listeners =
+        ExtraListeners::new(context.settings.peer_listen, service, primary.extra_routes, runtime.handle().clone());
     announce(&context, node.state());
     let event_loop = EventLoop {
         node,
@@ -331,6 +332,7 @@ fn start(
         heartbeats,
         peers,
         extra_listeners,
+        primary_hold: Some(primary.hold),
         keys,
         vault,
         host,

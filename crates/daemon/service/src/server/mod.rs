@@ -22,6 +22,7 @@ use std::os::unix::net::UnixListener;
 use std::path::Path;
 use std::time::Duration;
 use tokio::runtime::Runtime;
+use tokio::sync::oneshot;
 use tonic::service::{LayerExt, Routes};
 use tonic::transport::Server;
 use transport::{FIRST_BYTE_TIMEOUT, LimitedStream, PeerService};
@@ -100,8 +101,15 @@ pub fn bind_socket(path: &Path) -> Result<UnixListener> {
     Ok(listener)
 }
 
-/// Serves clients and peers until the runtime shuts down. Returns the routes that are served next to the peer links,
-/// for reuse on this node's other addresses.
+/// The node-to-node server on the address with which this node was added.
+pub struct PrimaryServer {
+    /// The routes that are served next to the peer links, for reuse on this node's other addresses.
+    pub extra_routes: Routes,
+    /// Connections wait in the backlog until this is dropped.
+    pub hold: oneshot::Sender<()>,
+}
+
+/// Serves clients and peers until the runtime shuts down.
 pub fn serve(
     runtime: &Runtime,
     unix: UnixListener,
@@ -110,7 +118,7 @@ pub fn serve(
     api: ClientApi,
     peers: PeerService,
     events: &EventSender,
-) -> Result<Routes> {
+) -> Result<PrimaryServer> {
     let _on_runtime = runtime.enter();
     let access = Access::new(api.router.clone());
     runtime.spawn(sync_socket_mode(api.settings.socket.clone(), api.router.latest.clone()));
@@ -146,12 +154,12 @@ pub fn serve(
         .max_decoding_message_size(MESSAGE_BYTES_MAX)
         .max_encoding_message_size(MESSAGE_BYTES_MAX);
     let extra_routes = Routes::new(joining).add_service(AuthorizeLayer(access).named_layer(remote));
-    runtime.spawn(supervise(
-        events.clone(),
-        "the node-to-node service",
-        transport::serve_with(peer, peers, extra_routes.clone(), std::future::pending()),
-    ));
-    Ok(extra_routes)
+    let ((hold, released), routes) = (oneshot::channel(), extra_routes.clone());
+    runtime.spawn(supervise(events.clone(), "the node-to-node service", async move {
+        let _ = released.await;
+        transport::serve_with(peer, peers, routes, std::future::pending()).await
+    }));
+    Ok(PrimaryServer { extra_routes, hold })
 }
 
 /// Accepts connections on the Unix socket and passes them to the gRPC server. Connections that use the non-gRPC state

@@ -297,3 +297,22 @@ async fn link_survives_the_loss_of_one_of_two_networks() {
     second.stop().await;
     assert_eq!(sender.next_event().await, Down(NodeId(1)));
 }
+
+#[tokio::test]
+async fn refusal_counts_only_after_the_peer_has_had_time_to_start() {
+    let server = Server::start(1, CLUSTER, LOOPBACK).await;
+    let not_listening = tokio::net::TcpSocket::new_v4().unwrap();
+    not_listening.bind("127.0.0.1:0".parse().unwrap()).unwrap();
+    let addresses = vec![server.address.to_string(), not_listening.local_addr().unwrap().to_string()];
+    let mut sender = Sender::start(2, CLUSTER, &[]);
+    sender.links.set_peers(BTreeMap::from([(NodeId(1), addresses)]), &BTreeMap::new());
+    sender.wait_for(Up(NodeId(1))).await;
+    for count in [0, 1] {
+        within(async {
+            while sender.links.unreachable_addresses().len() != count {
+                tokio::time::sleep(Duration::from_millis(10)).await;
+            }
+        })
+        .await;
+    }
+}
