@@ -3,6 +3,8 @@
 use crate::fixture::{RoleFixture, assert_single_owner, start_fixture};
 use lab::quorate::Address;
 use lab::{Process, monotonic_ns};
+use std::io::{BufRead, BufReader};
+use std::process::{Command, Stdio};
 
 /// Default number of consecutive hand-overs. Override it with, for example, `QUORATE_HAND_OVERS=100`.
 const HAND_OVERS: u32 = 10;
@@ -65,4 +67,29 @@ fn fails_over_when_killed_right_after_hand_over() {
     let observed = fixture.inject(&owner, kill, |node| node != owner);
     assert_single_owner(&observed);
     eprintln!("after the death of a successor: {:.0} ms", observed.longest_gap_ms);
+}
+
+#[test]
+#[ignore = "needs strace: ./check full ignored"]
+fn address_stays_while_the_successor_is_slow_to_listen() {
+    let Some(fixture) = start_fixture(None, Address::Resource) else { return };
+    let owner = fixture.settle();
+    let processes = fixture.lab.node(&owner).processes();
+    let service = processes.iter().find(|process| fixture.cluster.is_service(process)).unwrap().pid;
+    // The first listener is inherited, so this delays only the one in the clients' network.
+    let mut strace = Command::new("strace")
+        .args(["--trace=listen", "--inject=listen:delay_enter=3s", &format!("--attach={service}")])
+        .stderr(Stdio::piped())
+        .spawn()
+        .unwrap();
+    let mut trace = BufReader::new(strace.stderr.take().unwrap()).lines().map(Result::unwrap);
+    assert!(trace.any(|line| line.contains("attached")));
+
+    hand_over(&fixture, &owner);
+
+    let owner_now = fixture.settle();
+    strace.kill().unwrap();
+    strace.wait().unwrap();
+    assert!(trace.any(|line| line.contains("DELAYED")));
+    assert_eq!(owner_now, owner);
 }
