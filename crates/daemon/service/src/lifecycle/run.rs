@@ -30,8 +30,8 @@ use crate::runtime::log_writer::LogWriter;
 use crate::runtime::published_state::{self, PublishedState};
 use crate::runtime::signals::StopRequests;
 use crate::secrets::{NodeSecret, key_file};
-use crate::server::Listeners;
 use crate::server::peer_handler::PeerRequestHandler;
+use crate::server::{self, Listeners, PrimaryServer};
 use crate::settings::Settings;
 use crate::system::clock::boot_time;
 use crate::system::logging::{self, LogFormat};
@@ -322,9 +322,8 @@ fn start(
     };
     let service = context.peer_service(keys.trust().clone(), peer_handler(&api, &heartbeats, runtime));
     let (zone, hooks) = background::spawn(runtime, context.instance, &api, link_events, described);
-    let primary = crate::server::serve(runtime, unix, client, peer, api, service.clone(), &events)?;
-    let extra_listeners =
-        ExtraListeners::new(context.settings.peer_listen, service, primary.extra_routes, runtime.handle().clone());
+    let PrimaryServer { routes, hold } = server::serve(runtime, unix, client, peer, api, service.clone(), &events)?;
+    let extra_listeners = ExtraListeners::new(context.settings.peer_listen, service, routes, runtime.handle().clone());
     announce(&context, node.state());
     let event_loop = EventLoop {
         node,
@@ -332,7 +331,7 @@ fn start(
         heartbeats,
         peers,
         extra_listeners,
-        primary_hold: Some(primary.hold),
+        primary_hold: Some(hold),
         keys,
         vault,
         host,

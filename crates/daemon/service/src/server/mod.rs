@@ -104,7 +104,7 @@ pub fn bind_socket(path: &Path) -> Result<UnixListener> {
 /// The node-to-node server on the address with which this node was added.
 pub struct PrimaryServer {
     /// The routes that are served next to the peer links, for reuse on this node's other addresses.
-    pub extra_routes: Routes,
+    pub routes: Routes,
     /// Connections wait in the backlog until this is dropped.
     pub hold: oneshot::Sender<()>,
 }
@@ -159,7 +159,7 @@ pub fn serve(
         let _ = released.await;
         transport::serve_with(peer, peers, routes, std::future::pending()).await
     }));
-    Ok(PrimaryServer { extra_routes, hold })
+    Ok(PrimaryServer { routes: extra_routes, hold })
 }
 
 /// Accepts connections on the Unix socket and passes them to the gRPC server. Connections that use the non-gRPC state
