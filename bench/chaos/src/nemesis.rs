@@ -143,11 +143,16 @@ impl<'a> Nemesis<'a> {
         Ok(())
     }
 
-    /// Gives the witness and the nodes their votes back, and replaces a backup whose log may have been destroyed.
+    /// Replaces a backup whose log may have been destroyed. This needs a primary, which may wait for a drained node.
+    pub fn replace_backup(&self) -> Result<(), Skip> {
+        let was_restored = self.injections.iter().any(|it| it.fault == Fault::PostgresRestored);
+        if was_restored { postgres::back_up(self.cluster) } else { Ok(()) }
+    }
+
+    /// Gives the witness and the nodes their votes back.
     pub fn repair_as_administrator(&self) -> Result<(), Skip> {
         self.injections.iter().try_for_each(|Injection { fault, node }| match fault {
             Fault::WitnessEmptied | Fault::WitnessRemoved => self.cluster.set_witness(),
-            Fault::PostgresRestored => postgres::back_up(self.cluster),
             Fault::VoteTaken => self.cluster.retry(|| self.cluster.run(&["node", "set", node, "NodeWeight=1"])),
             _ => Ok(()),
         })

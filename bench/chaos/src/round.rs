@@ -80,8 +80,10 @@ impl<'a> Driver<'a> {
 
         let has_succeeded = administrator.as_mut().map(Administrator::wait).transpose()? == Some(true);
         self.report.count("commands that succeeded", has_succeeded.into());
-        let undone =
-            nemesis.repair_as_administrator().and_then(|()| administrator.iter().try_for_each(Administrator::undo));
+        let undone = nemesis
+            .repair_as_administrator()
+            .and_then(|()| administrator.iter().try_for_each(Administrator::undo))
+            .and_then(|()| nemesis.replace_backup());
         let is_fit = match undone {
             Ok(()) => self.judge_settled(has_recovered)?,
             Err(Skip(error)) => {
