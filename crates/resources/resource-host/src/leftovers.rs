@@ -113,6 +113,11 @@ pub fn is_release_pending(state_dir: &Path) -> io::Result<bool> {
     Ok(need_terminate(state_dir) || has_running_host(&find_hosts(state_dir)?)?)
 }
 
+/// Returns whether the host of an earlier incarnation is running and has yet to terminate something.
+pub fn is_terminating(state_dir: &Path) -> io::Result<bool> {
+    Ok(need_terminate(state_dir) && has_running_host(&find_hosts(state_dir)?)?)
+}
+
 fn find_hosts(state_dir: &Path) -> io::Result<Vec<i32>> {
     let state_dir = canonical(&std::path::absolute(state_dir)?)?;
     let marked = EnvMarker { node_dir: &state_dir, incarnation: None }.find()?;

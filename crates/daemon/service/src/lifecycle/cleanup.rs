@@ -23,15 +23,34 @@ pub fn begin(state_dir: &Path) -> Result<bool, CleanupError> {
 /// Does what [`begin`] has left, however long it takes, and then sends [`Event::CleanedUp`].
 pub fn finish_in_background(state_dir: PathBuf, events: EventSender) {
     spawn_thread("cleanup", move || {
-        if let Err(error) = leftovers::wait_for_release(&state_dir) {
-            tracing::warn!(%error, "a `terminate` of the previous incarnation cannot be waited for, and is called again");
-        }
+        wait_for_release(&state_dir);
         while let Err(error) = kill_all(&state_dir) {
             tracing::error!("this node cannot join yet: {error}");
             std::thread::sleep(RETRY_DELAY);
         }
         events.send(Event::CleanedUp);
     });
+}
+
+/// Cleans up although the service cannot start. A host that has yet to terminate something is spared, because no new
+/// host would take that over. Waiting for it would delay the next attempt to start, and with it this node's vote.
+pub fn after_failed_start(state_dir: &Path) {
+    let finished = begin(state_dir).and_then(|is_clean| {
+        if is_clean || leftovers::is_terminating(state_dir)? {
+            return Ok(());
+        }
+        wait_for_release(state_dir);
+        kill_all(state_dir)
+    });
+    if let Err(error) = finished {
+        tracing::error!("{error}");
+    }
+}
+
+fn wait_for_release(state_dir: &Path) {
+    if let Err(error) = leftovers::wait_for_release(state_dir) {
+        tracing::warn!(%error, "a `terminate` of the previous incarnation cannot be waited for, and is called again");
+    }
 }
 
 fn kill_all(state_dir: &Path) -> Result<(), CleanupError> {

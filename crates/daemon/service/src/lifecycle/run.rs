@@ -230,9 +230,7 @@ fn open(start: &StartOptions, settings: Settings) -> Result<OpenedService, Failu
             // Without a log there is no lock, so free ports are the proof that no other service of this node is
             // running.
             let _listeners = Listeners::bind(&context.settings, None)?;
-            if let Err(cleanup_error) = cleanup::begin(&context.settings.state_dir) {
-                tracing::error!("{cleanup_error}");
-            }
+            cleanup::after_failed_start(&context.settings.state_dir);
             return Err(error.into());
         }
         opened => opened?,
@@ -241,8 +239,9 @@ fn open(start: &StartOptions, settings: Settings) -> Result<OpenedService, Failu
     // Do this under the lock, so that nothing of a running service is killed, and before anything that could make this
     // start fail.
     let host = if cleanup::begin(&context.settings.state_dir)? { EarlierHost::Gone } else { EarlierHost::Terminating };
-    let listeners = Listeners::bind(&context.settings, None)?;
-    OpenedService::load(context, listeners, log, locked_at, host)
+    let (_lock, settings) = (log.lock()?, Arc::clone(&context.settings));
+    let load = || OpenedService::load(context, Listeners::bind(&settings, None)?, log, locked_at, host);
+    load().inspect_err(|_| cleanup::after_failed_start(&settings.state_dir))
 }
 
 /// Resumes after a hand-over, with the predecessor's lock, connections and incarnation (leases 15).

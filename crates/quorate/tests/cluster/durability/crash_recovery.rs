@@ -9,7 +9,7 @@ use serde_json::Value as Json;
 use std::net::TcpListener;
 use std::os::unix::fs::FileExt;
 use std::path::{Path, PathBuf};
-use std::process::Command;
+use std::process::{Command, Stdio};
 
 /// Writes values of several types and sizes, in keys below `Kept`.
 fn write_values(json: &dyn Fn(&[&str]) -> Json) {
@@ -205,14 +205,28 @@ fn leftovers_are_killed_even_if_service_cannot_start() {
             None
         }),
     ];
+    std::fs::write(dir.path().join("resource-host"), "read never").unwrap();
     for (reason, inject) in causes {
-        let mut leftover = Command::new("/bin/sleep").arg("10000").env("QUORATE_NODE_DIR", &state).spawn().unwrap();
+        // The second process passes for a resource host that hangs.
+        let leftovers = [("/bin/sleep", "10000"), ("/bin/sh", "resource-host")].map(|(program, argument)| {
+            let mut command = Command::new(program);
+            command
+                .arg(argument)
+                .current_dir(&dir)
+                .env("QUORATE_NODE_DIR", &state)
+                .stdin(Stdio::piped())
+                .spawn()
+                .unwrap()
+        });
         let _port = inject();
         expect_refusal(services.node(1), &service_log, reason);
-        let exit_status = leftover.try_wait().unwrap();
-        leftover.kill().unwrap();
-        leftover.wait().unwrap();
-        assert!(exit_status.is_some(), "{reason}: what was left runs on");
+        let have_exited = leftovers.map(|mut leftover| {
+            let exit_status = leftover.try_wait().unwrap();
+            leftover.kill().unwrap();
+            leftover.wait().unwrap();
+            exit_status.is_some()
+        });
+        assert_eq!(have_exited, [true, true], "{reason}: what was left runs on");
     }
 }
 
