@@ -212,7 +212,13 @@ impl Cluster {
     /// Transfers leadership to `to` and waits until it has taken effect.
     pub fn transfer_leader(&self, lab: &Lab, to: &str) -> Result<(), Skip> {
         self.json(lab, to, &["cluster", "transfer-leader", to])?;
-        let leads = || (self.leader(lab)? == to).then_some(());
+        let leads = || {
+            if self.leader(lab)? == to {
+                return Some(());
+            }
+            // A stall of the machine can cause another election.
+            self.json(lab, to, &["cluster", "transfer-leader", to]).ok().and(None)
+        };
         wait::within(DEADLINE, leads).ok_or_else(|| Skip(format!("{to} does not become the leader")))
     }
 

@@ -3,7 +3,7 @@
 use crate::support::{DEADLINE, Services, bootstrap_with_short_lease, kill, quorate, stderr, wait_until};
 use rustix::process::Signal;
 use serde_json::Value as Json;
-use std::process::{Command, Output, Stdio};
+use std::process::{Child, Command, Output, Stdio};
 
 const EXIT_OUTCOME_UNKNOWN: i32 = 4;
 
@@ -28,6 +28,30 @@ fn last_index(services: &Services, id: u32) -> Option<u64> {
     services.try_json(id, &["status"])?["last_index"].as_u64()
 }
 
+/// Freezes the followers and starts a write that reaches the leader's log. Returns the leader, the followers' pids and
+/// the command. On a busy machine the leader may step down before the command has started, which takes another attempt.
+fn propose_without_quorum(services: &mut Services, name: &str, timeout: &str) -> (u32, Vec<u32>, Child) {
+    wait_until("the write is proposed", DEADLINE, || {
+        let (leader, others) = leader_and_others(services);
+        let before = last_index(services, leader)?;
+        others.iter().for_each(|pid| kill(*pid, Signal::STOP));
+        let mut pending = set(services, leader, name, timeout).spawn().expect("the binary runs");
+        let is_proposed = wait_until("the leader appends an entry or steps down", DEADLINE, || {
+            let status = services.try_json(leader, &["status"])?;
+            let has_appended = status["last_index"].as_u64()? > before;
+            (has_appended || status["leader"] != format!("n{leader}").as_str()).then_some(has_appended)
+        });
+        if is_proposed {
+            return Some((leader, others, pending));
+        }
+        pending.kill().unwrap();
+        pending.wait().unwrap();
+        others.iter().for_each(|pid| kill(*pid, Signal::CONT));
+        services.wait_all_up();
+        None
+    })
+}
+
 fn error(output: &Output) -> Json {
     serde_json::from_str(&stderr(output)).expect("it is JSON")
 }
@@ -36,11 +60,11 @@ fn error(output: &Output) -> Json {
 fn write_outcome_is_unknown_when_leader_loses_quorum() {
     let dir = tempfile::tempdir().unwrap();
     let mut services = bootstrap_with_short_lease(dir.path(), 3);
-    let (leader, others) = leader_and_others(&mut services);
-    let leader_pid = services.node(leader).pid();
-    others.iter().for_each(|pid| kill(*pid, Signal::STOP));
+    let first_pids = [1, 2, 3].map(|id| services.node(id).pid());
+    let (leader, others, pending) = propose_without_quorum(&mut services, "Open", "6s");
+    let leader_pid = first_pids[leader as usize - 1];
     // The entry is in the leader's log. The others may or may not accept it when they resume.
-    let output = set(&services, leader, "Open", "6s").output().expect("the binary runs");
+    let output = pending.wait_with_output().expect("it ends");
     assert_eq!(output.status.code(), Some(EXIT_OUTCOME_UNKNOWN), "{}", stderr(&output));
     let error = error(&output);
     assert_eq!((&error["outcome"], &error["code"]), (&"unknown".into(), &1460.into()), "{error}");
@@ -63,11 +87,7 @@ fn write_outcome_is_unknown_when_leader_loses_quorum() {
 fn write_waits_for_frozen_leader_and_succeeds() {
     let dir = tempfile::tempdir().unwrap();
     let mut services = bootstrap_with_short_lease(dir.path(), 3);
-    let (leader, others) = leader_and_others(&mut services);
-    let before = last_index(&services, leader).expect("it answers");
-    others.iter().for_each(|pid| kill(*pid, Signal::STOP));
-    let pending = set(&services, leader, "Waited", "30s").spawn().expect("the binary runs");
-    wait_until("it is proposed", DEADLINE, || last_index(&services, leader).filter(|index| *index > before));
+    let (leader, others, pending) = propose_without_quorum(&mut services, "Waited", "30s");
     let leader_pid = services.node(leader).pid();
     kill(leader_pid, Signal::STOP);
     others.iter().for_each(|pid| kill(*pid, Signal::CONT));
