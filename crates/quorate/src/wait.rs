@@ -7,15 +7,8 @@ use crate::shell;
 use crate::view::{GroupView, ResourceView};
 use indicatif::{ProgressBar, ProgressStyle};
 use model::release::STOP_FAILED;
-use model::{GroupState, NodeState, ObjectKind, ResourceState, Win32Code};
+use model::{GroupState, NodeState, ResourceState, Win32Code};
 use std::time::{Duration, Instant};
-
-/// An object that stays this long in a stable state other than the goal is considered stuck there. This is longer than
-/// the default RestartDelay.
-const STALL_TIMEOUT: Duration = Duration::from_secs(2);
-
-/// The rules by which a copy waits for its dependents or for notifications.
-const DEFERRAL_RULES: [&str; 2] = ["policies 33.8", "policies 34.5"];
 
 /// Tick interval of the spinner.
 const TICK: Duration = Duration::from_millis(100);
@@ -129,22 +122,11 @@ pub(crate) async fn group(
     goal: &GroupGoal,
 ) -> Result<client::GroupView, Failure> {
     let progress = Progress::start(session, &goal.progress_message(&before.name));
-    let started = Instant::now();
-    let waited = loop {
-        let mut stall = StallDetector::default();
-        let until = |now: &client::GroupView| {
-            progress.show(&format!("{}: {} on {}", now.name, now.state, now.owner));
-            let status =
-                (now.state() != GroupState::Pending).then(|| format!("{} {} {}", now.state, now.owner_id, now.epoch));
-            goal.is_reached(&before, now) || stall.is_stalled(status)
-        };
-        let remaining = session.global.timeout.saturating_sub(started.elapsed());
-        match session.client.wait_for_group(&before.id, until, remaining).await {
-            Ok(now) if !goal.is_reached(&before, &now) && waits_for_pending_provider(session, &now).await => {}
-            Ok(now) if !goal.is_reached(&before, &now) && is_pending_despite_failure(session, &now).await => {}
-            waited => break waited,
-        }
+    let is_reached = |now: &client::GroupView| {
+        progress.show(&format!("{}: {} on {}", now.name, now.state, now.owner));
+        goal.is_reached(&before, now)
     };
+    let waited = session.client.wait_for_group_outcome(&before.id, is_reached, session.global.timeout).await;
     progress.finish();
     let now = waited.map_err(|refusal| timed_out(refusal, "Group", &before.name, goal.verb()))?;
     if goal.is_reached(&before, &now) {
@@ -155,33 +137,6 @@ pub(crate) async fn group(
         view.waiting.as_deref().or(view.reason.as_deref()).map_or(String::new(), |reason| format!(": {reason}"));
     let message = format!("Group {} did not {}; {}{reason}", view.name, goal.verb(), group_state(&view));
     Err(unexpected_state(&view.state, message).next(shell::quorate(&["group", "show", &view.name])))
-}
-
-async fn waits_for_pending_provider(session: &Session<'_>, group: &client::GroupView) -> bool {
-    // The group itself comes last, because it starts the moment that its provider is online.
-    for name in group.depends_on.iter().chain([&group.id]).filter(|_| !group.waiting.is_empty()) {
-        let is_changing =
-            |it: client::GroupView| it.state() == GroupState::Pending || it.id == group.id && it.state != group.state;
-        if session.client.group(name).await.is_ok_and(is_changing) {
-            return true;
-        }
-    }
-    false
-}
-
-/// A group with a failed resource is Failed even while its other resources start or stop.
-async fn is_pending_despite_failure(session: &Session<'_>, group: &client::GroupView) -> bool {
-    let (client, id) = (&session.client, &group.id);
-    // The queries follow the order of the steps, so that none is missed between two of them.
-    group.state() == GroupState::Failed
-        && (has_deferred_steps(session, id).await
-            || client.resources_of(id).await.is_ok_and(|all| all.iter().any(|it| it.state().is_pending()))
-            || client.group(id).await.is_ok_and(|it| it.state != group.state))
-}
-
-async fn has_deferred_steps(session: &Session<'_>, group: &str) -> bool {
-    let explained = session.client.explain(Some(ObjectKind::Group), group, None).await;
-    explained.is_ok_and(|it| it.obstacles.iter().any(|obstacle| DEFERRAL_RULES.contains(&obstacle.rule.as_str())))
 }
 
 /// Fails if the group has ended up on another node than the one it was sent to, as after a failed start there.
@@ -236,21 +191,6 @@ pub(crate) async fn poll<T>(
     }
 }
 
-/// A resource keeps its state while its providers start, its dependents stop or other copies are notified, however long
-/// that takes.
-async fn awaits_its_turn(session: &Session<'_>, resource: &client::ResourceView) -> bool {
-    let (client, group) = (&session.client, &resource.group_id);
-    let is_changing =
-        |it: &client::ResourceView| it.state().is_pending() || it.id == resource.id && it.state != resource.state;
-    if has_deferred_steps(session, group).await {
-        return true;
-    }
-    // A group with a failed resource is never Pending, so its resources count too.
-    resource.state() != ResourceState::Failed
-        && (client.group(group).await.is_ok_and(|it| it.state() == GroupState::Pending)
-            || client.resources_of(group).await.is_ok_and(|all| all.iter().any(is_changing)))
-}
-
 /// Waits until the resource reaches its goal. Otherwise fails with the state that it ended up in.
 pub(crate) async fn resource(
     session: &Session<'_>,
@@ -258,21 +198,11 @@ pub(crate) async fn resource(
     goal: ResourceGoal,
 ) -> Result<client::ResourceView, Failure> {
     let progress = Progress::start(session, &goal.progress_message(&before.name));
-    let started = Instant::now();
-    let waited = loop {
-        let mut stall = StallDetector::default();
-        let until = |now: &client::ResourceView| {
-            progress.show(&format!("{}: {} on {}", now.name, now.state, now.owner));
-            let pending = now.state().is_pending();
-            let status = (!pending).then(|| format!("{} {} {}", now.state, now.owner_id, now.attempt));
-            goal.is_reached(&before, now) || stall.is_stalled(status)
-        };
-        let remaining = session.global.timeout.saturating_sub(started.elapsed());
-        match session.client.wait_for_resource(&before.id, until, remaining).await {
-            Ok(now) if !goal.is_reached(&before, &now) && awaits_its_turn(session, &now).await => {}
-            waited => break waited,
-        }
+    let is_reached = |now: &client::ResourceView| {
+        progress.show(&format!("{}: {} on {}", now.name, now.state, now.owner));
+        goal.is_reached(&before, now)
     };
+    let waited = session.client.wait_for_resource_outcome(&before.id, is_reached, session.global.timeout).await;
     progress.finish();
     let now = waited.map_err(|refusal| timed_out(refusal, "Resource", &before.name, goal.verb()))?;
     if goal.is_reached(&before, &now) {
@@ -404,30 +334,6 @@ fn timed_out(refusal: model::Refusal, kind: &str, name: &str, verb: &str) -> Fai
     }
     let message = format!("{kind} {name} did not {verb} within --timeout; the cluster keeps trying");
     Failure::refused(Win32Code::ERROR_TIMEOUT, message).next(shell::quorate(&[&kind.to_lowercase(), "show", name]))
-}
-
-/// Detects that an object has stopped changing.
-#[derive(Default)]
-struct StallDetector {
-    status: Option<(String, Instant)>,
-}
-
-impl StallDetector {
-    /// Returns true once `status` has been the same for [`STALL_TIMEOUT`]. `status` is `None` while an operation is
-    /// pending.
-    fn is_stalled(&mut self, status: Option<String>) -> bool {
-        match (status, &self.status) {
-            (Some(now), Some((before, since))) if now == *before => since.elapsed() >= STALL_TIMEOUT,
-            (Some(now), _) => {
-                self.status = Some((now, Instant::now()));
-                false
-            }
-            (None, _) => {
-                self.status = None;
-                false
-            }
-        }
-    }
 }
 
 /// Progress indicator: a spinner on a terminal, a single line otherwise, and nothing with JSON output.

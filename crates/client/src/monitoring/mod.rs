@@ -2,6 +2,7 @@
 
 pub(crate) mod alert;
 pub(crate) mod health;
+pub(crate) mod outcome;
 pub(crate) mod trends;
 pub(crate) mod wait;
 pub(crate) mod watch;

@@ -7,7 +7,7 @@ use crate::properties::encoding;
 use crate::session::access::Access;
 use crate::session::{Cluster, Group, ObjectHandle, Opened, close, cluster_of, duplicate, open_object};
 use crate::sys::*;
-use client::{Client, ObjectKind, Refusal, Reply};
+use client::{Client, GroupView, ObjectKind, Refusal, Reply};
 use model::GroupState;
 use model::Win32Code;
 use model::flags::{MoveFlags, OfflineGroupFlags, OnlineGroupFlags};
@@ -149,7 +149,7 @@ exported! {
         group.operate(async |client, id| {
             let reply = client.online_group_with(&id, node.as_deref(), flags).await?;
             if reply == Reply::Pending && flags.has(OnlineGroupFlags::SYNCHRONOUS) {
-                client.wait_for_group(&id, |view| view.state() != GroupState::Pending, SYNCHRONOUS_TIMEOUT).await?;
+                wait_until_online(&client, &id).await?;
                 return Ok(Reply::Done);
             }
             Ok(reply)
@@ -227,6 +227,20 @@ unsafe fn create(cluster: HCLUSTER, name: PCWSTR, group_type: u32) -> Win32Resul
         access: Access::All,
         id: id.to_string(),
     })))
+}
+
+async fn wait_until_online(client: &Client, group: &str) -> Result<(), Refusal> {
+    let is_online = |view: &GroupView| view.state() == GroupState::Online;
+    let view = client.wait_for_group_outcome(group, is_online, SYNCHRONOUS_TIMEOUT).await?;
+    if is_online(&view) || view.resources.is_empty() && view.state() == GroupState::Offline {
+        return Ok(());
+    }
+    let code = if view.state() == GroupState::Failed {
+        Win32Code::ERROR_RESOURCE_FAILED
+    } else {
+        Win32Code::ERROR_INVALID_STATE
+    };
+    Err(Refusal::new(code, format!("Group {} did not come online; it is {}", view.name, view.state)))
 }
 
 async fn wait_until_deleted(client: &Client, group: &str) -> Result<(), Refusal> {

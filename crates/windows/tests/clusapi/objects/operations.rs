@@ -69,6 +69,18 @@ fn group_operations_take_flags_and_input() {
 }
 
 #[test]
+fn synchronous_online_reports_a_failed_start() {
+    // SAFETY: as above.
+    unsafe {
+        let group = group("Unstartable");
+        let application = resource(group, "Unstartable Application");
+        set_private(application, "CommandLine", "/nonexistent/program");
+        assert_eq!(OnlineClusterGroupEx(group, None, CLUSAPI_GROUP_ONLINE_SYNCHRONOUS, None), ERROR_RESOURCE_FAILED.0);
+        assert_eq!(DestroyClusterGroup(group), 0);
+    }
+}
+
+#[test]
 fn move_can_be_cancelled() {
     // SAFETY: as above.
     unsafe {
