@@ -132,10 +132,12 @@ pub(crate) async fn group(
     if goal.is_reached(&before, &now) {
         return check_owner(&before, now, goal);
     }
+    let has_moved = matches!(goal, GroupGoal::Moved(_)) && now.owner_id != before.owner_id;
+    let verb = if has_moved { "come online after its move" } else { goal.verb() };
     let view = GroupView::from(now);
     let reason =
         view.waiting.as_deref().or(view.reason.as_deref()).map_or(String::new(), |reason| format!(": {reason}"));
-    let message = format!("Group {} did not {}; {}{reason}", view.name, goal.verb(), group_state(&view));
+    let message = format!("Group {} did not {}; {}{reason}", view.name, verb, group_state(&view));
     Err(unexpected_state(&view.state, message).next(shell::quorate(&["group", "show", &view.name])))
 }
 

@@ -221,12 +221,22 @@ async fn drain(session: &Session<'_>, node: String, options: DrainOptions) -> Re
     let stopped = announce_drain(session, &node, &options, flags).await?;
     let id = session.client.node(&node).await?.id;
     let leaving = running_groups(session, |group| group.owner_id == id && !stopped.contains(&group.name)).await?;
+    let mut failed = session.client.groups().await?;
+    failed.retain(|group| group.owner_id == id && group.state() == GroupState::Failed);
     let reply = session.client.drain_node(&node, options.target.as_deref(), flags).await?;
     if session.global.no_wait {
         return Ok(Outcome::done(reply, format!("Paused {node} and started draining it")));
     }
     let view = NodeView::from(wait::drained(session, &node).await?);
     wait::running_again(session, leaving).await?;
+    // A group that is broken on every node must not block the maintenance of this one.
+    for group in failed {
+        let show = shell::quorate(&["group", "show", &group.name]);
+        session.output.warn(&format!(
+            "{} had failed before the drain, which did not wait for it to start; see: {show}",
+            group.name
+        ));
+    }
     Ok(Outcome::new(view, |view, _| format!("Node {} is paused and drained", view.name)))
 }
 
