@@ -77,6 +77,20 @@ fn drain_warns_about_group_with_no_other_owner() {
 }
 
 #[test]
+fn drain_warns_about_group_that_has_failed() {
+    let dir = tempfile::tempdir().unwrap();
+    let services = bootstrap(dir.path(), 2);
+    let terminal = Terminal::new(dir.path(), &services);
+    add_sleeper(&terminal, "Web", "web");
+    terminal.run_ok("quorate wait Web --on n1");
+    terminal.run_ok("quorate resource set web RestartAction=0");
+    terminal.run_ok("quorate resource fail web");
+    let drained = terminal.run("quorate node drain n1");
+    assert!(drained.status.success(), "{}", stderr(&drained));
+    assert!(stderr(&drained).contains("warning: Web had failed before the drain"), "{}", stderr(&drained));
+}
+
+#[test]
 fn resource_log_merges_output_from_all_nodes() {
     let dir = tempfile::tempdir().unwrap();
     let services = bootstrap(dir.path(), 2);
