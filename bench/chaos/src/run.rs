@@ -70,12 +70,15 @@ fn run_cluster(
         driver.report.add([Finding::new(Kind::NotLinearizable, violation)]);
         evidence::save(&cluster, &driver.observer, &directory, driver.report.rounds)?;
     }
-    report.count("registry operations", history.count());
-    report.count("registry operations with an unknown outcome", history.unknown());
+    driver.report.count("registry operations", history.count());
+    driver.report.count("registry operations with an unknown outcome", history.unknown());
     if let Some(clients) = &cluster.sql_clients {
-        report.count("PostgreSQL commits", clients.rows("committed").len());
-        report.add(judge::data::archive(postgres::count_missing_in_archive(&cluster, clients)));
-        report.count("restores from the archive", 1);
+        driver.report.count("PostgreSQL commits", clients.rows("committed").len());
+        if let Some(finding) = judge::data::archive(postgres::count_missing_in_archive(&cluster, clients)) {
+            driver.report.add([finding]);
+            evidence::save(&cluster, &driver.observer, &directory, driver.report.rounds)?;
+        }
+        driver.report.count("restores from the archive", 1);
     }
     result
 }

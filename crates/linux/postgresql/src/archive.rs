@@ -67,6 +67,15 @@ fn is_leftover(name: &str, own: &Wal, segment_bytes: u32) -> bool {
     }
 }
 
+/// Returns whether the log ends inside this segment.
+fn is_partial(name: &str, own: &Wal, segment_bytes: u32) -> bool {
+    parse_segment_name(name, segment_bytes).is_some_and(|start| {
+        start.timeline == own.end.timeline
+            && start.lsn < own.end.lsn
+            && own.end.lsn < start.lsn + u64::from(segment_bytes)
+    })
+}
+
 /// Fills in `archive_command`.
 fn command_line(template: &str, path: &Path) -> String {
     let (name, path) = (path.file_name().unwrap_or_default().to_string_lossy(), path.to_string_lossy());
@@ -130,9 +139,13 @@ impl Backlog {
 
     /// For a server that is about to be promoted. A primary archives every old segment that has no status, also one that
     /// it has only preallocated or begun as a standby. An archive that refuses such a file then gets no more at all.
+    ///
+    /// The last segment would be archived as `.partial`, and two promotions from one timeline give that name different
+    /// contents. No recovery reads it: the first segment of the new timeline has the same log.
     pub fn skip_leftovers(&self, own: &Wal, segment_bytes: u32) -> Result<()> {
         let wal = self.data.join("pg_wal");
-        for name in file_names_if_present(&wal)?.iter().filter(|name| is_leftover(name, own, segment_bytes)) {
+        let is_skipped = |name: &&String| is_leftover(name, own, segment_bytes) || is_partial(name, own, segment_bytes);
+        for name in file_names_if_present(&wal)?.iter().filter(is_skipped) {
             let status = |status: &str| wal.join(STATUS).join(format!("{name}.{status}"));
             if !status("ready").exists() {
                 File::create(status("done")).with_path(&wal)?;

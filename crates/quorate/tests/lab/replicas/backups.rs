@@ -55,6 +55,38 @@ fn dropped_table_is_restored_from_an_archive_that_has_seen_a_failover() {
     assert_eq!(it.sh("n1", "sql 'table t' n2; sql 'table t' n3"), "7\n7");
 }
 
+#[test]
+#[ignore = "slow: ./check full ignored"]
+fn archiving_continues_after_two_promotions_from_one_segment() {
+    let Some(it) = with_backups() else { return };
+    if it.healthy() != "n1" {
+        it.sh("n1", "quorate group move DB n1");
+        it.healthy();
+    }
+    let check = "runuser -u postgres -- pgbackrest --stanza=DB check";
+    it.sh("n1", &format!("{check}; sql 'create table t as select 7'"));
+    let block = "add table ip apart; add chain ip apart in { type filter hook input priority 0; }; \
+        add rule ip apart in iif != lo tcp sport 5432 drop";
+    ["n2", "n3"].iter().for_each(|node| drop(it.sh(node, &format!("nft '{block}'"))));
+    // Only n1 has this part of the segment.
+    it.sh("n1", "sql checkpoint");
+    it.db.lab.power_off("n1");
+
+    // The successor archives, but no standby sees its timeline.
+    let has_archived = format!(
+        "cd {DATA}; grep '^ready' postmaster.pid; test ! -e standby.signal; ls pg_wal/archive_status | (! grep ready)"
+    );
+    let successor = lab::wait::until("a successor has archived", super::DEADLINE, || {
+        ["n2", "n3"].into_iter().find(|node| it.run(node, &has_archived).is_ok())
+    });
+    it.db.lab.power_off(successor);
+    let survivor = if successor == "n2" { "n3" } else { "n2" };
+    it.sh(survivor, "nft delete table ip apart");
+    it.ok(it.db.boot("n1", ""));
+    it.eventually(survivor, "sql 'create table if not exists u ()'");
+    it.sh("n1", check);
+}
+
 /// `QUORATE_NEW_POSTGRESQL` names the programs of a later version. Without it, the upgrade is to the same one.
 #[test]
 #[ignore = "slow: ./check full ignored"]
