@@ -142,9 +142,12 @@ impl Backlog {
     ///
     /// The last segment would be archived as `.partial`, and two promotions from one timeline give that name different
     /// contents. No recovery reads it: the first segment of the new timeline has the same log.
-    pub fn skip_leftovers(&self, own: &Wal, segment_bytes: u32) -> Result<()> {
+    pub fn skip_leftovers(&self, own: &Wal, next_timeline: u32, segment_bytes: u32) -> Result<()> {
         let wal = self.data.join("pg_wal");
-        let is_skipped = |name: &&String| is_leftover(name, own, segment_bytes) || is_partial(name, own, segment_bytes);
+        // An adopted primary stays on its timeline, and so completes its last segment.
+        let forks = next_timeline > own.end.timeline;
+        let is_skipped =
+            |name: &&String| is_leftover(name, own, segment_bytes) || forks && is_partial(name, own, segment_bytes);
         for name in file_names_if_present(&wal)?.iter().filter(is_skipped) {
             let status = |status: &str| wal.join(STATUS).join(format!("{name}.{status}"));
             if !status("ready").exists() {
