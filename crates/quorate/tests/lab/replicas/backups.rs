@@ -24,8 +24,10 @@ fn with_backups() -> Option<Fixture> {
     lab::program_or_skip("pgbackrest")?;
     let it = Fixture::with_database(3, "")?;
     let repository = it.db.lab.dir().join("backup").display().to_string();
+    // By default the locks are in /tmp, which all labs share.
+    let settings = block("Backups", "ini").replace("[global]", "[global]\nlock-path=/srv/backup/locks");
     for node in it.db.lab.nodes() {
-        it.ok(node.write("/etc/pgbackrest.conf", &block("Backups", "ini").replace("/srv/backup", &repository)));
+        it.ok(node.write("/etc/pgbackrest.conf", &settings.replace("/srv/backup", &repository)));
     }
     it.sh("n1", &format!("chmod 755 {}; install -d -o postgres {repository}", it.db.lab.dir().display()));
     it.sh("n1", &procedure("Backups"));
@@ -84,7 +86,8 @@ fn archiving_continues_after_two_promotions_from_one_segment() {
     it.sh(survivor, "nft delete table ip apart");
     it.ok(it.db.boot("n1", ""));
     it.eventually(survivor, "sql 'create table if not exists u ()'");
-    it.sh("n1", check);
+    it.ok(it.db.boot(successor, ""));
+    it.sh(&it.healthy(), check);
 }
 
 /// `QUORATE_NEW_POSTGRESQL` names the programs of a later version. Without it, the upgrade is to the same one.
