@@ -13,11 +13,12 @@ use crate::host::controls::HostControls;
 use crate::host::descriptions::DescriptionSender;
 use crate::host::resource_log::ResourceLogs;
 use crate::host::{Host, HostSettings, RunningHost};
+use crate::lifecycle::cleanup::{self, PendingCleanup};
 use crate::lifecycle::formation::form;
 use crate::lifecycle::log_loss;
 use crate::lifecycle::lost_lease;
 use crate::lifecycle::setup::{self, SetupOutcome, StartOptions};
-use crate::lifecycle::{background, cleanup, destruction};
+use crate::lifecycle::{background, destruction};
 use crate::live_migration::LiveMigrations;
 use crate::peers::extra_listeners::ExtraListeners;
 use crate::peers::public_keys::PeerKeys;
@@ -187,9 +188,9 @@ fn run_incarnation(
     if !resource_host::realtime::lock_memory() {
         tracing::info!("memory is not locked: a lease may be lost to swapping");
     }
-    let opened = match inherited {
+    let (opened, cleanup) = match inherited {
         None => open(options, settings)?,
-        Some(inherited) => resume(options, settings, inherited)?,
+        Some(inherited) => (resume(options, settings, inherited)?, None),
     };
     let settings = Arc::clone(&opened.context.settings);
     let places = resource_types::volumes_directory(&settings.state_dir);
@@ -204,7 +205,10 @@ fn run_incarnation(
         .build()?;
     let (events, inbox) = EventSender::channel();
     runtime.spawn(forward_stop_requests(stop.clone(), events.clone()));
-    let (event_loop, hooks) = start(opened, &runtime, events, stop)?;
+    let (event_loop, hooks) = start(opened, &runtime, events.clone(), stop)?;
+    if let Some(cleanup) = cleanup {
+        cleanup.finish_in_background(events);
+    }
     let exit_reason = event_loop.run(&inbox);
     if let Err(error) = shared_volume::abandon(&places) {
         tracing::warn!(%error, "shared volumes are still mounted; they are unmounted when the service next starts");
@@ -221,7 +225,7 @@ fn run_incarnation(
     Ok(exit_reason)
 }
 
-fn open(start: &StartOptions, settings: Settings) -> Result<OpenedService, Failure> {
+fn open(start: &StartOptions, settings: Settings) -> Result<(OpenedService, Option<PendingCleanup>), Failure> {
     let mut context = ServiceContext::new(settings, Identity::generate()?, &start.page)?;
     context.ignore_persistent_state = start.ignore_persistent_state;
     let mark = log_loss::second_mark(&start.settings)?;
@@ -230,7 +234,7 @@ fn open(start: &StartOptions, settings: Settings) -> Result<OpenedService, Failu
             // Without a log there is no lock, so free ports are the proof that no other service of this node is
             // running.
             let _listeners = Listeners::bind(&context.settings, None)?;
-            cleanup::after_failed_start(&context.settings.state_dir);
+            drop(cleanup::begin(&context.settings.state_dir, None).inspect_err(|error| tracing::error!("{error}")));
             return Err(error.into());
         }
         opened => opened?,
@@ -238,10 +242,10 @@ fn open(start: &StartOptions, settings: Settings) -> Result<OpenedService, Failu
     let locked_at = boot_time();
     // Do this under the lock, so that nothing of a running service is killed, and before anything that could make this
     // start fail.
-    let host = if cleanup::begin(&context.settings.state_dir)? { EarlierHost::Gone } else { EarlierHost::Terminating };
-    let (_lock, settings) = (log.lock()?, Arc::clone(&context.settings));
-    let load = || OpenedService::load(context, Listeners::bind(&settings, None)?, log, locked_at, host);
-    load().inspect_err(|_| cleanup::after_failed_start(&settings.state_dir))
+    let cleanup = cleanup::begin(&context.settings.state_dir, Some(log.lock()?))?;
+    let host = if cleanup.is_some() { EarlierHost::Terminating } else { EarlierHost::Gone };
+    let listeners = Listeners::bind(&context.settings, None)?;
+    Ok((OpenedService::load(context, listeners, log, locked_at, host)?, cleanup))
 }
 
 /// Resumes after a hand-over, with the predecessor's lock, connections and incarnation (leases 15).
@@ -359,10 +363,7 @@ fn start_host(
     let runtime = runtime.handle().clone();
     Ok(match earlier {
         EarlierHost::Inherited(running) => Host::adopt(settings, running, heartbeats, events, runtime)?,
-        EarlierHost::Terminating => {
-            cleanup::finish_in_background(settings.state_dir.clone(), events.clone());
-            Host::new(settings, peers, events, runtime)
-        }
+        EarlierHost::Terminating => Host::new(settings, peers, events, runtime),
         EarlierHost::Gone => {
             let mut host = Host::new(settings, peers, events, runtime);
             host.restart(heartbeats)?;
