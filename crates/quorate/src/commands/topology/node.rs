@@ -112,8 +112,8 @@ async fn resume(session: &Session<'_>, node: &str, failback: Failback) -> Result
         Failback::Policy => ResumeFailback::Policy,
     };
     let name = session.client.node(node).await?.name;
-    let returning =
-        running_groups(session, |group| failback == ResumeFailback::Immediate && group.drained_from == name).await?;
+    let mut returning = session.client.groups().await?;
+    returning.retain(|group| failback == ResumeFailback::Immediate && group.drained_from == name && is_running(group));
     session.client.resume_node_with(node, failback).await?;
     if !session.global.no_wait {
         wait_for_queued_moves(session, &returning).await?;
@@ -141,13 +141,8 @@ async fn wait_for_queued_moves(session: &Session<'_>, groups: &[client::GroupVie
     Ok(())
 }
 
-async fn running_groups(
-    session: &Session<'_>,
-    is_affected: impl Fn(&client::GroupView) -> bool,
-) -> Result<Vec<client::GroupView>, Failure> {
-    let is_running =
-        |group: &client::GroupView| matches!(group.state(), GroupState::Online | GroupState::PartialOnline);
-    Ok(session.client.groups().await?.into_iter().filter(|group| is_running(group) && is_affected(group)).collect())
+fn is_running(group: &client::GroupView) -> bool {
+    matches!(group.state(), GroupState::Online | GroupState::PartialOnline)
 }
 
 async fn join_code(session: &Session<'_>) -> Result<Outcome, Failure> {
@@ -220,21 +215,21 @@ async fn drain(session: &Session<'_>, node: String, options: DrainOptions) -> Re
     let flags = flags.into_iter().filter(|(given, _)| *given).fold(DrainFlags::NONE, |all, (_, flag)| all | flag);
     let stopped = announce_drain(session, &node, &options, flags).await?;
     let id = session.client.node(&node).await?.id;
-    let leaving = running_groups(session, |group| group.owner_id == id && !stopped.contains(&group.name)).await?;
-    let mut failed = session.client.groups().await?;
-    failed.retain(|group| group.owner_id == id && group.state() == GroupState::Failed);
+    let groups = session.client.groups().await?.into_iter();
+    let leaving = groups.filter(|group| group.owner_id == id && !stopped.contains(&group.name));
+    let (running, others): (Vec<_>, Vec<_>) = leaving.partition(is_running);
     let reply = session.client.drain_node(&node, options.target.as_deref(), flags).await?;
     if session.global.no_wait {
         return Ok(Outcome::done(reply, format!("Paused {node} and started draining it")));
     }
     let view = NodeView::from(wait::drained(session, &node).await?);
-    wait::running_again(session, leaving).await?;
+    wait::running_again(session, running).await?;
     // A group that is broken on every node must not block the maintenance of this one.
-    for group in failed {
+    for group in others.iter().filter(|group| group.state() != GroupState::Offline) {
         let show = shell::quorate(&["group", "show", &group.name]);
         session.output.warn(&format!(
-            "{} had failed before the drain, which did not wait for it to start; see: {show}",
-            group.name
+            "{} was {} before the drain, which did not wait for it to start; see: {show}",
+            group.name, group.state
         ));
     }
     Ok(Outcome::new(view, |view, _| format!("Node {} is paused and drained", view.name)))

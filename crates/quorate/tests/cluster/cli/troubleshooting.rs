@@ -87,7 +87,7 @@ fn drain_warns_about_group_that_has_failed() {
     terminal.run_ok("quorate resource fail web");
     let drained = terminal.run("quorate node drain n1");
     assert!(drained.status.success(), "{}", stderr(&drained));
-    assert!(stderr(&drained).contains("warning: Web had failed before the drain"), "{}", stderr(&drained));
+    assert!(stderr(&drained).contains("warning: Web was Failed before the drain"), "{}", stderr(&drained));
 }
 
 #[test]
