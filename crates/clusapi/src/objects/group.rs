@@ -230,9 +230,11 @@ unsafe fn create(cluster: HCLUSTER, name: PCWSTR, group_type: u32) -> Win32Resul
 }
 
 async fn wait_until_online(client: &Client, group: &str) -> Result<(), Refusal> {
-    let is_online = |view: &GroupView| view.state() == GroupState::Online;
+    let is_online = |view: &GroupView| {
+        view.state() == GroupState::Online || view.resources.is_empty() && view.state() == GroupState::Offline
+    };
     let view = client.wait_for_group_outcome(group, is_online, SYNCHRONOUS_TIMEOUT).await?;
-    if is_online(&view) || view.resources.is_empty() && view.state() == GroupState::Offline {
+    if is_online(&view) {
         return Ok(());
     }
     let code = if view.state() == GroupState::Failed {
