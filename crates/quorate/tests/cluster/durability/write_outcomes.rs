@@ -28,11 +28,12 @@ fn last_index(services: &Services, id: u32) -> Option<u64> {
     services.try_json(id, &["status"])?["last_index"].as_u64()
 }
 
-/// Freezes the followers and starts a write that reaches the leader's log. Returns the leader, the followers' pids and
-/// the command. On a busy machine the leader may step down before the command has started, which takes another attempt.
-fn propose_without_quorum(services: &mut Services, name: &str, timeout: &str) -> (u32, Vec<u32>, Child) {
+/// Freezes the followers and starts a write that reaches the leader's log. Returns the leader, its pid, the followers'
+/// pids and the command. On a busy machine the leader may step down first, which takes another attempt.
+fn propose_without_quorum(services: &mut Services, name: &str, timeout: &str) -> (u32, u32, Vec<u32>, Child) {
     wait_until("the write is proposed", DEADLINE, || {
         let (leader, others) = leader_and_others(services);
+        let leader_pid = services.node(leader).pid();
         let before = last_index(services, leader)?;
         others.iter().for_each(|pid| kill(*pid, Signal::STOP));
         let mut pending = set(services, leader, name, timeout).spawn().expect("the binary runs");
@@ -42,7 +43,7 @@ fn propose_without_quorum(services: &mut Services, name: &str, timeout: &str) ->
             (has_appended || status["leader"] != format!("n{leader}").as_str()).then_some(has_appended)
         });
         if is_proposed {
-            return Some((leader, others, pending));
+            return Some((leader, leader_pid, others, pending));
         }
         pending.kill().unwrap();
         pending.wait().unwrap();
@@ -60,9 +61,7 @@ fn error(output: &Output) -> Json {
 fn write_outcome_is_unknown_when_leader_loses_quorum() {
     let dir = tempfile::tempdir().unwrap();
     let mut services = bootstrap_with_short_lease(dir.path(), 3);
-    let first_pids = [1, 2, 3].map(|id| services.node(id).pid());
-    let (leader, others, pending) = propose_without_quorum(&mut services, "Open", "6s");
-    let leader_pid = first_pids[leader as usize - 1];
+    let (leader, leader_pid, others, pending) = propose_without_quorum(&mut services, "Open", "6s");
     // The entry is in the leader's log. The others may or may not accept it when they resume.
     let output = pending.wait_with_output().expect("it ends");
     assert_eq!(output.status.code(), Some(EXIT_OUTCOME_UNKNOWN), "{}", stderr(&output));
@@ -87,8 +86,7 @@ fn write_outcome_is_unknown_when_leader_loses_quorum() {
 fn write_waits_for_frozen_leader_and_succeeds() {
     let dir = tempfile::tempdir().unwrap();
     let mut services = bootstrap_with_short_lease(dir.path(), 3);
-    let (leader, others, pending) = propose_without_quorum(&mut services, "Waited", "30s");
-    let leader_pid = services.node(leader).pid();
+    let (leader, leader_pid, others, pending) = propose_without_quorum(&mut services, "Waited", "30s");
     kill(leader_pid, Signal::STOP);
     others.iter().for_each(|pid| kill(*pid, Signal::CONT));
     // The others elect a new leader, whether or not they have the entry.
