@@ -246,6 +246,20 @@ mod tests {
     }
 
     #[test]
+    fn last_segment_is_skipped_only_if_the_timeline_changes() {
+        let own = Wal { system: 1, end: Position { timeline: 1, lsn: (3 << 24) + 40 }, history: Vec::new() };
+        for (next_timeline, is_skipped) in [(1, false), (2, true)] {
+            let data = tempfile::tempdir().unwrap();
+            let wal = data.path().join("pg_wal");
+            std::fs::create_dir_all(wal.join(STATUS)).unwrap();
+            File::create(wal.join("000000010000000000000003")).unwrap();
+            let backlog = Backlog { path: PathBuf::new(), data: data.path().into(), marker: PathBuf::new() };
+            backlog.skip_leftovers(&own, next_timeline, 1 << 24).unwrap();
+            assert_eq!(wal.join(STATUS).join("000000010000000000000003.done").exists(), is_skipped);
+        }
+    }
+
+    #[test]
     fn command_line_has_the_path_and_the_name() {
         assert_eq!(command_line("cp %p /a/%f-$(date +%%f)", "/b/01".as_ref()), "cp /b/01 /a/01-$(date +%f)");
     }

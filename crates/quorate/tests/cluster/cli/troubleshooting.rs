@@ -91,6 +91,40 @@ fn drain_warns_about_group_that_has_failed() {
 }
 
 #[test]
+fn drain_warns_about_group_that_is_still_starting() {
+    let dir = tempfile::tempdir().unwrap();
+    let services = bootstrap(dir.path(), 2);
+    let terminal = Terminal::new(dir.path(), &services);
+    let ready = dir.path().join("ready");
+    add_sleeper(&terminal, "Web", "web");
+    terminal.run_ok("quorate group offline Web");
+    terminal.run_ok(&format!("quorate resource set web HealthCheck='test -e {}'", ready.display()));
+    terminal.run_ok("quorate group online Web --no-wait");
+    let drained = std::thread::scope(|scope| {
+        let drain = scope.spawn(|| terminal.run("quorate node drain n1"));
+        wait_until("the drain has begun", DEADLINE, || {
+            (services.try_json(1, &["node", "show", "n1"])?["state"] == "Paused").then_some(())
+        });
+        std::fs::write(&ready, "").unwrap();
+        drain.join().unwrap()
+    });
+    assert!(drained.status.success(), "{}", stderr(&drained));
+    assert!(stderr(&drained).contains("warning: Web was Pending before the drain"), "{}", stderr(&drained));
+}
+
+#[test]
+fn move_reports_start_that_fails_on_the_target() {
+    let dir = tempfile::tempdir().unwrap();
+    let services = bootstrap(dir.path(), 2);
+    let terminal = Terminal::new(dir.path(), &services);
+    add_sleeper(&terminal, "Web", "web");
+    terminal.run_ok("quorate resource set web RestartAction=0 CommandLine='exit 1' HealthCheck=false");
+    let moved = terminal.run("quorate group move Web");
+    assert!(!moved.status.success());
+    assert!(stderr(&moved).contains("did not come online after its move"), "{}", stderr(&moved));
+}
+
+#[test]
 fn resource_log_merges_output_from_all_nodes() {
     let dir = tempfile::tempdir().unwrap();
     let services = bootstrap(dir.path(), 2);
