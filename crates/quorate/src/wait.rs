@@ -166,16 +166,20 @@ fn check_owner(
         .next(shell::quorate(&["events", "--for", &now.name])))
 }
 
-/// Waits until groups that were moved along with a node run again.
-pub(crate) async fn running_again(session: &Session<'_>, groups: Vec<client::GroupView>) -> Result<(), Failure> {
+/// Waits until groups that were moved along with a node run again. Returns those that still exist.
+pub(crate) async fn running_again(
+    session: &Session<'_>,
+    groups: Vec<client::GroupView>,
+) -> Result<Vec<client::GroupView>, Failure> {
     let quiet = Session { client: session.client.clone(), output: &session.output.muted(), global: session.global };
+    let mut running = Vec::new();
     for before in groups {
         match group(&quiet, before, &GroupGoal::RunningAgain).await {
             Err(failure) if failure.refusal.code != Win32Code::ERROR_GROUP_NOT_FOUND => return Err(failure),
-            _ => {}
+            waited => running.extend(waited.ok()),
         }
     }
-    Ok(())
+    Ok(running)
 }
 
 /// Repeats a query until it has a result. Returns `None` after `--timeout`.

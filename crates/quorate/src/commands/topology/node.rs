@@ -117,7 +117,10 @@ async fn resume(session: &Session<'_>, node: &str, failback: Failback) -> Result
     session.client.resume_node_with(node, failback).await?;
     if !session.global.no_wait {
         wait_for_queued_moves(session, &returning).await?;
-        wait::running_again(session, returning).await?;
+        for group in wait::running_again(session, returning).await?.iter().filter(|group| group.owner != name) {
+            let events = shell::quorate(&["events", "--for", &group.name]);
+            session.output.warn(&format!("{} runs on {} instead of {name}; see: {events}", group.name, group.owner));
+        }
     }
     Ok(Outcome::done(Reply::Done, format!("Resumed node {node}")))
 }

@@ -125,6 +125,20 @@ fn move_reports_start_that_fails_on_the_target() {
 }
 
 #[test]
+fn failback_warns_about_group_that_cannot_start_on_its_node() {
+    let dir = tempfile::tempdir().unwrap();
+    let services = bootstrap(dir.path(), 2);
+    let terminal = Terminal::new(dir.path(), &services);
+    add_sleeper(&terminal, "Web", "web");
+    terminal.run_ok("quorate node drain n1");
+    let on_n2 = "test $QUORATE_NODE_NAME = n2";
+    terminal.run_ok(&format!("quorate resource set web CommandLine='{on_n2} && sleep 1000' HealthCheck='{on_n2}'"));
+    let resumed = terminal.run("quorate node resume n1 --failback immediate");
+    assert!(resumed.status.success(), "{}", stderr(&resumed));
+    assert!(stderr(&resumed).contains("warning: Web runs on n2 instead of n1"), "{}", stderr(&resumed));
+}
+
+#[test]
 fn resource_log_merges_output_from_all_nodes() {
     let dir = tempfile::tempdir().unwrap();
     let services = bootstrap(dir.path(), 2);
