@@ -219,7 +219,7 @@ impl Config {
     }
 
     /// The file of ALTER SYSTEM is read last, and `pg_rewind` copies it from the primary.
-    fn remove_overrides(&self, names: &[&str]) -> Result<()> {
+    pub(crate) fn remove_overrides(&self, names: &[&str]) -> Result<()> {
         let path = self.data_directory.join(ALTER_SYSTEM_FILE);
         let old = read_if_present(&path)?;
         let is_override = |line: &str| names.iter().any(|name| line.trim_start().to_lowercase().starts_with(name));

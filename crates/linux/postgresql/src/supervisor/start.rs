@@ -82,6 +82,10 @@ impl Supervisor {
 
     pub(super) async fn launch(&mut self, mode: Mode) -> Result<()> {
         self.config.write_main_file(&RoleSettings::detached(), self.settings.variant)?;
+        if mode != Mode::Restore {
+            // The command line overrides these, but every reload would report them as a pending restart.
+            self.config.remove_overrides(&["recovery_target"])?;
+        }
         self.check_port().await?;
         let mut settings = self.config.fixed_settings(mode, self.version);
         settings.push(format!("synchronous_commit={}", self.choose_commit_level().await?));

@@ -55,6 +55,7 @@ fn dropped_table_is_restored_from_an_archive_that_has_seen_a_failover() {
     it.sh("n1", &format!("export TARGET='{target}'\n{}", procedure("Restore to a point in time")));
     assert_eq!(it.healthy(), "n1");
     assert_eq!(it.sh("n1", "sql 'table t' n2; sql 'table t' n3"), "7\n7");
+    assert_eq!(it.sh("n1", "sql 'select name from pg_settings where pending_restart'"), "");
 }
 
 #[test]
