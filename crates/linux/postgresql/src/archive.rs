@@ -109,6 +109,19 @@ impl Backlog {
         timeline.map_or_else(|| remove(&self.marker), |timeline| write_durably(&self.marker, &timeline.to_string()))
     }
 
+    /// Returns whether this server has archived as a primary, and has not joined another one since.
+    pub fn was_archiving(&self) -> bool {
+        self.marker.exists()
+    }
+
+    /// Returns the files of `pg_wal` that the server has yet to archive.
+    pub fn ready_files(&self) -> Result<BTreeSet<String>> {
+        let wal = self.data.join("pg_wal");
+        let statuses = file_names_if_present(&wal.join(STATUS))?;
+        let names = statuses.iter().filter_map(|name| name.strip_suffix(".ready"));
+        Ok(names.filter(|name| wal.join(name).exists()).map(str::to_owned).collect())
+    }
+
     pub fn files(&self) -> Result<Vec<String>> {
         let mut names = file_names_if_present(&self.path)?;
         names.retain(|name| name.starts_with(|first: char| first.is_ascii_hexdigit()) && name != STATUS);
@@ -181,6 +194,19 @@ impl Backlog {
         let directory = self.data.join("pg_wal").join(STATUS);
         let names = file_names_if_present(&directory)?;
         names.iter().filter(|name| name.ends_with(".ready")).try_for_each(|name| remove(&directory.join(name)))
+    }
+
+    /// Finishes the work of a stopped server's archiver. The files stay in `pg_wal`, because that server may be the next
+    /// primary too.
+    pub async fn push_ready(&self, template: &str, should_stop: &AtomicBool) -> Result<()> {
+        let wal = self.data.join("pg_wal");
+        for name in self.ready_files()?.into_iter().take_while(|_| !should_stop.load(Ordering::Relaxed)) {
+            push(template, &self.data, &wal.join(&name)).await?;
+            let status = |status: &str| wal.join(STATUS).join(format!("{name}.{status}"));
+            fs::rename(status("ready"), status("done")).with_path(&wal)?;
+            os::file::sync_parent(&status("done")).with_path(&wal)?;
+        }
+        Ok(())
     }
 
     /// Archives the files in order. One that the archive refuses does not hold up the others.

@@ -18,6 +18,7 @@ const NODE_PLACEHOLDER: &str = "{node}";
 const HEARTBEAT_INTERVAL: Duration = Duration::from_millis(500);
 /// A server that is still recovering after this time counts as started. A wrong setting makes it exit sooner.
 const START_GRACE: Duration = Duration::from_secs(3);
+const LAST_REPORT_TIMEOUT: Duration = Duration::from_secs(2);
 
 type Failure = Box<dyn std::error::Error + Send + Sync>;
 
@@ -39,8 +40,11 @@ async fn relay() -> Result<(), Failure> {
     let (done, is_done) = tokio::sync::oneshot::channel();
     std::thread::spawn(move || done.send(supervise(config, assignments_receiver, reports_sender)));
     tokio::spawn(receive_assignments(client.clone(), assignments));
-    tokio::spawn(send_reports(client, reports));
-    is_done.await?
+    let reporter = tokio::spawn(send_reports(client, reports));
+    is_done.await??;
+    // The last report says whether the archive is complete. Without it, the cluster assumes that it is not.
+    drop(timeout(LAST_REPORT_TIMEOUT, reporter).await);
+    Ok(())
 }
 
 fn supervise(

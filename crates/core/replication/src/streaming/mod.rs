@@ -76,6 +76,9 @@ pub struct Replica {
     pub discard: Option<u64>,
     #[serde(default, skip_serializing_if = "crate::is_default")]
     pub mount_points: BTreeSet<String>,
+    /// As last reported. It outlasts the attempt, because the gap in the archive does.
+    #[serde(default, skip_serializing_if = "crate::is_default")]
+    pub has_unarchived_log: bool,
 }
 
 impl Record {
@@ -140,6 +143,7 @@ impl Record {
         if !report.details.mount_points.is_empty() {
             replica.mount_points.clone_from(&report.details.mount_points);
         }
+        replica.has_unarchived_log = report.details.has_unarchived_log;
         replica.report = report.clone();
         if let Status::Primary(status) = &report.status
             && status.term == self.term

@@ -38,6 +38,9 @@ pub struct Details {
     pub mount_points: BTreeSet<String>,
     /// The port of this attempt. The replicas differ in it while they are restarted for a new one.
     pub port: Option<u16>,
+    /// The replica may have log that the archive lacks, and that no other replica would archive.
+    #[serde(skip_serializing_if = "crate::is_default")]
+    pub has_unarchived_log: bool,
 }
 
 #[derive(Clone, PartialEq, Eq, Default, Debug, Serialize, Deserialize)]

@@ -17,10 +17,15 @@ const RETRY_INTERVAL: Duration = Duration::from_secs(5);
 const HISTORY_ATTEMPTS: u32 = 6;
 /// A rewind waits this long for the archive, and then copies what is left of the backlog.
 const REWIND_TIMEOUT: Duration = Duration::from_secs(5);
+/// A replica that stops begins no further file after this time, and waits as long again for the present one.
+const STOP_TIMEOUT: Duration = Duration::from_secs(25);
 
 pub(super) struct State {
     pub backlog: Backlog,
     has_backlog: bool,
+    /// The server was the primary in this attempt, and has not joined another one since. Otherwise its `.ready` files may
+    /// be those of a restore that nobody has accepted.
+    pub was_primary: bool,
     task: Option<JoinHandle<Result<()>>>,
     /// Ends the task after its present file.
     should_stop: Arc<AtomicBool>,
@@ -37,12 +42,25 @@ impl State {
         Ok(State {
             backlog,
             has_backlog,
+            was_primary: false,
             task: None,
             should_stop: Arc::default(),
             due: Instant::now(),
             noted: None,
             completed: None,
         })
+    }
+
+    /// For a running server. A primary is always ahead of its archive.
+    pub fn has_unarchived_log(&self) -> bool {
+        self.has_backlog || self.backlog.was_archiving()
+    }
+
+    /// Like [`State::has_unarchived_log`], for a server that has been shut down.
+    pub fn is_log_left(&self) -> Result<bool> {
+        let backlog = &self.backlog;
+        let is_in_data = if self.was_primary { !backlog.ready_files()?.is_empty() } else { backlog.was_archiving() };
+        Ok(is_in_data || !backlog.files()?.is_empty())
     }
 }
 
@@ -53,7 +71,7 @@ impl Supervisor {
             (self.archiving.backlog.clone(), own.clone(), primary.clone(), self.segment_bytes);
         let files =
             blocking(move || backlog.take_over(&own, &primary, segment_bytes).and_then(|()| backlog.files())).await?;
-        self.archiving.has_backlog = !files.is_empty();
+        (self.archiving.has_backlog, self.archiving.was_primary) = (!files.is_empty(), false);
         self.push_backlog().await
     }
 
@@ -68,20 +86,61 @@ impl Supervisor {
             self.archiving.has_backlog = count > 0;
             self.set_problem(Topic::Backlog, problem.filter(|_| count > 0));
         }
-        let state = &mut self.archiving;
-        self.settings.variant.has_backlog = state.has_backlog;
+        self.settings.variant.has_backlog = self.archiving.has_backlog;
         // The first report of an attempt has to have the ID of the data.
-        if state.has_backlog && state.task.is_none() && Instant::now() >= state.due && self.version > 0 {
+        if self.version == 0 {
+            return Ok(());
+        }
+        let state = &self.archiving;
+        self.update_report(|report| report.details.has_unarchived_log = state.has_unarchived_log());
+        if state.has_backlog && state.task.is_none() && Instant::now() >= state.due {
             state.should_stop.store(false, Ordering::Relaxed);
             let (backlog, should_stop) = (state.backlog.clone(), Arc::clone(&state.should_stop));
-            let (programs, data, file) =
-                (self.programs.clone(), self.data.clone(), self.config.local_file("postgresql.conf"));
-            state.task = Some(tokio::spawn(async move {
-                match programs.configured_value(&data, &file, "archive_command").await? {
-                    template if template.is_empty() => Err(Error::NoArchiveCommand),
-                    template => backlog.push_all(&template, &should_stop).await,
-                }
-            }));
+            let template = self.archive_command();
+            self.archiving.task =
+                Some(tokio::spawn(async move { backlog.push_all(&template.await?, &should_stop).await }));
+        }
+        Ok(())
+    }
+
+    fn archive_command(&self) -> impl Future<Output = Result<String>> + use<> {
+        let (programs, data, file) =
+            (self.programs.clone(), self.data.clone(), self.config.local_file("postgresql.conf"));
+        async move {
+            let template = programs.configured_value(&data, &file, "archive_command").await?;
+            if template.is_empty() { Err(Error::NoArchiveCommand) } else { Ok(template) }
+        }
+    }
+
+    /// Archives what a stopped server has left, because its node may stay away for long, and reports whether that was all.
+    pub(super) async fn archive_before_exit(&mut self) -> Result<()> {
+        let should_stop = Arc::clone(&self.archiving.should_stop);
+        should_stop.store(false, Ordering::Relaxed);
+        tokio::spawn(async move {
+            sleep(STOP_TIMEOUT).await;
+            should_stop.store(true, Ordering::Relaxed);
+        });
+        match timeout(2 * STOP_TIMEOUT, self.push_remaining()).await {
+            Ok(Ok(())) => {}
+            Ok(Err(error)) => eprintln!("the rest of the log cannot be archived: {error}"),
+            Err(_) => eprintln!("the rest of the log was not archived in time"),
+        }
+        let is_left = self.archiving.is_log_left()?;
+        self.update_report(|report| report.details.has_unarchived_log = is_left);
+        Ok(())
+    }
+
+    async fn push_remaining(&mut self) -> Result<()> {
+        if let Some(task) = self.archiving.task.take() {
+            // What has failed is tried again below.
+            drop(task.await);
+        }
+        let State { backlog, should_stop, was_primary, .. } = &self.archiving;
+        if *was_primary && !backlog.ready_files()?.is_empty() {
+            backlog.push_ready(&self.archive_command().await?, should_stop).await?;
+        }
+        if !backlog.files()?.is_empty() {
+            backlog.push_all(&self.archive_command().await?, should_stop).await?;
         }
         Ok(())
     }

@@ -128,9 +128,15 @@ pub async fn supervise(
         housekeeping_due: Instant::now(),
         has_housekeeping_failed: false,
     };
+    // This goes out with the first report, which would otherwise clear what the last attempt has reported.
+    let has_unarchived_log = supervisor.archiving.has_unarchived_log();
+    supervisor.reports.send_if_modified(|report| {
+        report.details.has_unarchived_log = has_unarchived_log;
+        false
+    });
     tokio::select! {
         result = supervisor.run() => result,
-        _ = stop => supervisor.stop_server().await,
+        _ = stop => supervisor.shut_down().await,
     }
 }
 
@@ -272,6 +278,22 @@ impl Supervisor {
             slots::drop_unsynchronized(connection).await?;
         }
         Ok(())
+    }
+
+    async fn shut_down(&mut self) -> Result<()> {
+        let term = self.primary.as_ref().map(|primary| primary.term);
+        self.stop_server().await?;
+        let is_reported = self.reports.borrow().details.has_unarchived_log;
+        if self.version == 0 || !(is_reported || self.archiving.is_log_left()?) {
+            return Ok(());
+        }
+        // No election may count on the server while the archive is waited for.
+        self.update_report(|report| {
+            if !matches!(report.status, Status::Demoted { .. }) {
+                report.status = term.map_or(Status::Starting, |term| Status::Demoted { term });
+            }
+        });
+        self.archive_before_exit().await
     }
 
     async fn stop_server(&mut self) -> Result<()> {

@@ -235,6 +235,11 @@ async fn drain(session: &Session<'_>, node: String, options: DrainOptions) -> Re
             group.name, group.state
         ));
     }
+    // Older releases have no replicas, and `status` has these problems too.
+    let replicas = session.client.replicas().await.unwrap_or_default();
+    for replica in replicas.iter().filter(|it| it.node == view.name && !it.problem.is_empty()) {
+        session.output.warn(&format!("{} on {}: {}", replica.resource, replica.node, replica.problem));
+    }
     Ok(Outcome::new(view, |view, _| format!("Node {} is paused and drained", view.name)))
 }
 

@@ -45,6 +45,7 @@ fn dropped_table_is_restored_from_an_archive_that_has_seen_a_failover() {
     it.db.lab.power_off(&primary);
     let other = if primary == "n1" { "n2" } else { "n1" };
     it.eventually(other, "sql 'create table if not exists u ()'");
+    it.sh(other, "quorate replica list | grep 'archive may lack'");
     it.ok(it.db.boot(&primary, ""));
     it.eventually(other, "quorate replica list | grep 'wait in .*unarchived'");
     it.sh(&primary, &format!("mv {away}.off {away}"));
@@ -89,6 +90,35 @@ fn archiving_continues_after_two_promotions_from_one_segment() {
     it.eventually(survivor, "sql 'create table if not exists u ()'");
     it.ok(it.db.boot(successor, ""));
     it.sh(&it.healthy(), check);
+}
+
+#[test]
+#[ignore = "slow: ./check full ignored"]
+fn drained_primary_archives_its_log_or_is_reported() {
+    let Some(it) = with_backups() else { return };
+    let slow = "archive_command=sleep 3; pgbackrest --stanza=DB archive-push %p";
+    it.sh("n1", &format!("quorate resource set DB-replica 'Settings=archive_mode=on,{slow}'"));
+    let drain = |node: &str| {
+        it.eventually(node, "sql 'show archive_command' | grep sleep");
+        it.sh(node, "sql 'create table t (); drop table t'");
+        let segment = it.sh(node, "sql 'select pg_walfile_name(pg_switch_wal())'");
+        it.sh(node, "sql 'create table t (); drop table t'");
+        let is_archived = format!("find {}/backup/archive | grep {segment}-", it.db.lab.dir().display());
+        (it.sh(node, &format!("quorate --timeout 5m node drain {node} 2>&1")), is_archived)
+    };
+    let first = it.healthy();
+    let (output, is_archived) = drain(&first);
+    assert!(!output.contains("archive"), "{output}");
+    it.sh(&first, &is_archived);
+    it.sh(&first, &format!("quorate node resume {first}"));
+
+    let (second, away) = (it.healthy(), "/etc/pgbackrest.conf");
+    it.sh(&second, &format!("mv {away} {away}.off"));
+    let (output, is_archived) = drain(&second);
+    assert!(output.contains("the archive may lack some of its log"), "{output}");
+    assert!(it.run(&second, "quorate status --check").is_err());
+    it.sh(&second, &format!("mv {away}.off {away}; quorate node resume {second}"));
+    it.eventually(&second, &is_archived);
 }
 
 /// `QUORATE_NEW_POSTGRESQL` names the programs of a later version. Without it, the upgrade is to the same one.

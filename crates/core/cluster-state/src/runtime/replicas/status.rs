@@ -63,7 +63,11 @@ impl State {
     }
 
     fn with_streaming_details(&self, record: &streaming::Record, state: ReplicaState) -> ReplicaState {
-        let Some(replica) = record.replicas.get(&state.node.0).filter(|it| it.attempt.is_some()) else { return state };
+        let Some(replica) = record.replicas.get(&state.node.0) else { return state };
+        if replica.attempt.is_none() {
+            let problem = "the archive may lack some of its log until it runs again";
+            return ReplicaState { problem: replica.has_unarchived_log.then(|| problem.into()), ..state };
+        }
         let (lag_bytes, mut problem) = (record.lag_bytes(state.node.0), replica.report.problem.clone());
         let (timeline, activity) = match (&replica.report.status, record.quorums.last()) {
             (Status::Primary(_), Some(quorum)) if (1..=quorum.standbys.len()).contains(&quorum.required) => (
