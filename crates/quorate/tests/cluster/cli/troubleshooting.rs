@@ -118,7 +118,7 @@ fn move_reports_start_that_fails_on_the_target() {
     let services = bootstrap(dir.path(), 2);
     let terminal = Terminal::new(dir.path(), &services);
     add_sleeper(&terminal, "Web", "web");
-    terminal.run_ok("quorate resource set web RestartAction=0 CommandLine='exit 1' HealthCheck=false");
+    terminal.run_ok("quorate resource set web RestartAction=0 CommandLine=false HealthCheck=false");
     let moved = terminal.run("quorate group move Web");
     assert!(!moved.status.success());
     assert!(stderr(&moved).contains("did not come online after its move"), "{}", stderr(&moved));
@@ -131,8 +131,10 @@ fn failback_warns_about_group_that_cannot_start_on_its_node() {
     let terminal = Terminal::new(dir.path(), &services);
     add_sleeper(&terminal, "Web", "web");
     terminal.run_ok("quorate node drain n1");
-    let on_n2 = "test $QUORATE_NODE_NAME = n2";
-    terminal.run_ok(&format!("quorate resource set web CommandLine='{on_n2} && sleep 1000' HealthCheck='{on_n2}'"));
+    let script = dir.path().join("on-n2");
+    lab::write_script(&script, "#!/bin/sh\n[ $QUORATE_NODE_NAME = n2 ] && exec \"$@\"\n");
+    let on_n2 = script.display();
+    terminal.run_ok(&format!("quorate resource set web CommandLine='{on_n2} sleep 1000' HealthCheck='{on_n2} true'"));
     let resumed = terminal.run("quorate node resume n1 --failback immediate");
     assert!(resumed.status.success(), "{}", stderr(&resumed));
     assert!(stderr(&resumed).contains("warning: Web runs on n2 instead of n1"), "{}", stderr(&resumed));
