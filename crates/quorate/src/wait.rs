@@ -269,6 +269,12 @@ pub(crate) async fn drained(session: &Session<'_>, node: &str) -> Result<client:
     let waited = session.client.wait_for_node(node, until, session.global.timeout).await;
     progress.finish();
     let now = waited.map_err(|refusal| timed_out(refusal, "Node", node, "finish draining"))?;
+    if now.drain_status != FAILED && now.state() == model::NodeState::Up {
+        let message = format!("Node {} was resumed while it was being drained", now.name);
+        return Err(
+            Failure::failed(Win32Code::ERROR_CANCELLED, message).next(shell::quorate(&["node", "show", &now.name]))
+        );
+    }
     if now.drain_status != FAILED {
         return Ok(now);
     }

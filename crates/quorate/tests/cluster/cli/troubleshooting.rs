@@ -113,6 +113,30 @@ fn drain_warns_about_group_that_is_still_starting() {
 }
 
 #[test]
+fn drain_fails_if_the_node_is_resumed_meanwhile() {
+    let dir = tempfile::tempdir().unwrap();
+    let services = bootstrap(dir.path(), 2);
+    let terminal = Terminal::new(dir.path(), &services);
+    let script = dir.path().join("stops-slowly");
+    lab::write_script(&script, "#!/bin/sh\nwhile [ $1 = offline -a -e $0.busy ]; do sleep 0.1; done\n");
+    terminal.run_ok("quorate group create Slow");
+    terminal.run_ok("quorate resource create slow --group Slow --type 'Generic Script'");
+    terminal.run_ok(&format!("quorate resource set slow ScriptFilepath={}", script.display()));
+    terminal.run_ok("quorate group online Slow");
+    std::fs::write(script.with_extension("busy"), "").unwrap();
+    let drained = std::thread::scope(|scope| {
+        let drain = scope.spawn(|| terminal.run("quorate node drain n1"));
+        wait_until("the drain has begun", DEADLINE, || {
+            (services.try_json(1, &["node", "show", "n1"])?["state"] == "Paused").then_some(())
+        });
+        terminal.run_ok("quorate node resume n1");
+        drain.join().unwrap()
+    });
+    std::fs::remove_file(script.with_extension("busy")).unwrap();
+    assert!(!drained.status.success() && stderr(&drained).contains("was resumed"), "{}", stderr(&drained));
+}
+
+#[test]
 fn move_reports_start_that_fails_on_the_target() {
     let dir = tempfile::tempdir().unwrap();
     let services = bootstrap(dir.path(), 2);
@@ -132,7 +156,7 @@ fn failback_warns_about_group_that_cannot_start_on_its_node() {
     add_sleeper(&terminal, "Web", "web");
     terminal.run_ok("quorate node drain n1");
     let script = dir.path().join("on-n2");
-    lab::write_script(&script, "#!/bin/sh\n[ $QUORATE_NODE_NAME = n2 ] && exec \"$@\"\n");
+    lab::write_script(&script, "#!/bin/sh\n[ $QUORATE_NODE = n2 ] && exec \"$@\"\n");
     let on_n2 = script.display();
     terminal.run_ok(&format!("quorate resource set web CommandLine='{on_n2} sleep 1000' HealthCheck='{on_n2} true'"));
     let resumed = terminal.run("quorate node resume n1 --failback immediate");
@@ -146,7 +170,7 @@ fn resource_log_merges_output_from_all_nodes() {
     let services = bootstrap(dir.path(), 2);
     let terminal = Terminal::new(dir.path(), &services);
     add_sleeper(&terminal, "Web", "web");
-    terminal.run_ok(r#"quorate resource set web CommandLine="sh -c 'echo I run on \$QUORATE_NODE_NAME; sleep 1000'""#);
+    terminal.run_ok(r#"quorate resource set web CommandLine="sh -c 'echo I run on \$QUORATE_NODE; sleep 1000'""#);
     terminal.run_ok("quorate resource restart web");
     let owner = || services.try_json(1, &["group", "show", "Web"])?["owner"].as_str().map(str::to_owned);
     let first = owner().expect("it has an owner");
