@@ -6,7 +6,7 @@ use crate::archive::{self, Backlog};
 use crate::connection::Connection;
 use crate::error::{Error, Result};
 use replication::request::Assignment;
-use replication::streaming::Wal;
+use replication::streaming::{Status, Wal};
 use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, Ordering};
 use std::time::{Duration, Instant};
@@ -19,6 +19,9 @@ const HISTORY_ATTEMPTS: u32 = 6;
 const REWIND_TIMEOUT: Duration = Duration::from_secs(5);
 /// A replica that stops begins no further file after this time, and waits as long again for the present one.
 const STOP_TIMEOUT: Duration = Duration::from_secs(25);
+const STOP_REPORT_DELAY: Duration = Duration::from_secs(5);
+/// How long it waits for the present file once an election has begun.
+const ELECTION_TIMEOUT: Duration = Duration::from_secs(2);
 
 pub(super) struct State {
     pub backlog: Backlog,
@@ -67,6 +70,9 @@ impl State {
 impl Supervisor {
     /// Has to be called before the server gets any of the primary's log, or loses its own.
     pub(super) async fn take_over_archiving(&mut self, own: &Wal, primary: &Wal) -> Result<()> {
+        if self.forget_if_turned_off().await? {
+            return Ok(());
+        }
         let (backlog, own, primary, segment_bytes) =
             (self.archiving.backlog.clone(), own.clone(), primary.clone(), self.segment_bytes);
         let files =
@@ -114,24 +120,56 @@ impl Supervisor {
 
     /// Archives what a stopped server has left, because its node may stay away for long, and reports whether that was all.
     pub(super) async fn archive_before_exit(&mut self) -> Result<()> {
-        let should_stop = Arc::clone(&self.archiving.should_stop);
-        should_stop.store(false, Ordering::Relaxed);
-        tokio::spawn(async move {
-            sleep(STOP_TIMEOUT).await;
-            should_stop.store(true, Ordering::Relaxed);
-        });
-        match timeout(2 * STOP_TIMEOUT, self.push_remaining()).await {
-            Ok(Ok(())) => {}
-            Ok(Err(error)) => eprintln!("the rest of the log cannot be archived: {error}"),
-            Err(_) => eprintln!("the rest of the log was not archived in time"),
+        self.forget_if_turned_off().await?;
+        self.archiving.should_stop.store(false, Ordering::Relaxed);
+        let task = self.archiving.task.take();
+        tokio::select! {
+            pushed = self.push_remaining(task) => {
+                pushed.unwrap_or_else(|error| eprintln!("the rest of the log cannot be archived: {error}"));
+            }
+            () = self.stop_timeout() => eprintln!("the rest of the log was not archived in time"),
+            () = self.next_election() => eprintln!("the rest of the log is not archived, because of a failover"),
         }
         let is_left = self.archiving.is_log_left()?;
         self.update_report(|report| report.details.has_unarchived_log = is_left);
-        Ok(())
+        if is_left { Ok(()) } else { self.archiving.backlog.note_archiving(None) }
     }
 
-    async fn push_remaining(&mut self) -> Result<()> {
-        if let Some(task) = self.archiving.task.take() {
+    async fn stop_timeout(&self) {
+        sleep(STOP_REPORT_DELAY).await;
+        self.update_report(|report| report.problem = Some("it is being stopped, and waits for the archive".into()));
+        sleep(STOP_TIMEOUT - STOP_REPORT_DELAY).await;
+        self.archiving.should_stop.store(true, Ordering::Relaxed);
+        sleep(STOP_TIMEOUT).await;
+    }
+
+    /// Returns soon after another replica has ceased to be the primary. The election may need this one, which can only
+    /// take part in its next attempt.
+    async fn next_election(&self) {
+        let mut assignments = self.assignments.clone();
+        let mut known = assignments.borrow().instruction.term;
+        if let Status::Demoted { term } = self.reports.borrow().status {
+            known = known.max(term + 1);
+        }
+        drop(assignments.wait_for(|it| it.instruction.term > known).await);
+        self.archiving.should_stop.store(true, Ordering::Relaxed);
+        sleep(ELECTION_TIMEOUT).await;
+    }
+
+    /// With `archive_mode` off, PostgreSQL does not archive what is left in `pg_wal` either. Returns whether that is so.
+    async fn forget_if_turned_off(&mut self) -> Result<bool> {
+        let backlog = &self.archiving.backlog;
+        let is_off = (backlog.was_archiving() || !backlog.ready_files()?.is_empty())
+            && self.configured_value("archive_mode", "postgresql.conf").await.is_ok_and(|mode| mode == "off");
+        if is_off {
+            backlog.note_archiving(None)?;
+            self.archiving.was_primary = false;
+        }
+        Ok(is_off)
+    }
+
+    async fn push_remaining(&self, task: Option<JoinHandle<Result<()>>>) -> Result<()> {
+        if let Some(task) = task {
             // What has failed is tried again below.
             drop(task.await);
         }

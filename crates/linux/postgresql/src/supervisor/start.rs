@@ -44,6 +44,7 @@ impl Supervisor {
         });
         if mode == Mode::Restore {
             write_durably(&self.restore_marker(), &self.data.id()?.to_string())?;
+            self.archiving.backlog.note_archiving(None)?;
         }
         self.install_settings(assignment).await?;
         self.launch(mode).await?;

@@ -121,6 +121,28 @@ fn drained_primary_archives_its_log_or_is_reported() {
     it.eventually(&second, &is_archived);
 }
 
+#[test]
+#[ignore = "slow: ./check full ignored"]
+fn failover_ends_the_wait_for_a_hung_archive() {
+    let Some(it) = Fixture::with_database(3, "'Settings=archive_mode=on,archive_command=sleep 1000'") else { return };
+    let first = it.healthy();
+    it.sh(&first, &format!("quorate --no-wait node drain {first}"));
+    it.eventually(&first, "quorate replica list | grep 'waits for the archive'");
+    it.db.lab.power_off(&it.sh(&first, "quorate replica list | awk '$3 == \"Primary\" { print $2 }'"));
+    it.eventually(&first, "quorate resource log DB-replica | grep 'because of a failover'");
+}
+
+#[test]
+#[ignore = "slow: ./check full ignored"]
+fn no_backlog_remains_when_archiving_is_turned_off() {
+    let Some(it) = Fixture::with_database(3, "Settings=archive_mode=on,archive_command=true") else { return };
+    it.sh("n1", "quorate resource set DB-replica Settings=archive_mode=off");
+    it.eventually("n1", "! sql 'show archive_command' | grep true");
+    it.sh("n1", "sql 'create table t ()'; quorate --timeout 5m resource restart DB-replica");
+    it.healthy();
+    it.sh("n1", "! quorate replica list | grep 'the archive'");
+}
+
 /// `QUORATE_NEW_POSTGRESQL` names the programs of a later version. Without it, the upgrade is to the same one.
 #[test]
 #[ignore = "slow: ./check full ignored"]
