@@ -7,7 +7,7 @@ use crate::runtime::signals::StopRequest;
 use cluster_state::State;
 use cluster_state::command::MemberCommand;
 use cluster_state::runtime::cluster::stop_order::SIMULTANEOUS_MS;
-use model::{BootTime, Feature, NodeId};
+use model::{BootTime, Feature, NodeId, VoterId};
 use node::{Input, Node, Now};
 
 /// Interval at which `Stopping` is proposed again until the state reflects it; the log may have dropped it.
@@ -72,8 +72,11 @@ impl EventLoop {
         let is_announced = state.is_about_to_stop(me);
         let limit_ms = u64::from(state.config().cluster.shutdown_timeout_min) * MS_PER_MINUTE;
         let drained = state.is_ready_to_stop(me) && (waited_ms > SIMULTANEOUS_MS || !leaves_busy_minority(state));
-        // This may be a pause. If it is not, the incarnation ends after FreezeTimeout.
-        let sits_out_pause = || (is_announced || self.node.is_frozen()) && has_stops_to_finish(state, me);
+        // This may be a pause or a slow election. Otherwise the incarnation ends after FreezeTimeout.
+        let sits_out_pause = || {
+            (is_announced || self.node.is_frozen() || members_have_majority(&self.node))
+                && has_stops_to_finish(state, me)
+        };
         let has_no_quorum = leaderless_ms > LEADERLESS_TIMEOUT_MS && !sits_out_pause();
         let timed_out = waited_ms > limit_ms || (!is_announced && waited_ms > ANNOUNCE_TIMEOUT_MS);
         if drained || timed_out || has_no_quorum || !self.node.is_member() || self.host.has_finished() {
@@ -99,6 +102,16 @@ impl EventLoop {
 fn leaves_busy_minority(state: &State) -> bool {
     2 * state.staying_nodes().count() < state.config().nodes.len()
         && state.staying_nodes().any(|node| state.needs_time_to_stop(node))
+}
+
+/// Returns whether a leader can be expected, because too few voters are known to have left.
+fn members_have_majority(node: &Node) -> bool {
+    let voters = &node.status().voters.voters;
+    let is_present = |voter: &&VoterId| {
+        let holder = voter.second_of().unwrap_or(**voter);
+        voter.witness_place().is_some() || node.state().active_incarnation(holder.node).is_some()
+    };
+    2 * voters.iter().filter(is_present).count() > voters.len()
 }
 
 fn has_stops_to_finish(state: &State, me: NodeId) -> bool {

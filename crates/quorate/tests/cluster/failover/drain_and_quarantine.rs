@@ -1,6 +1,9 @@
 //! Tests draining a node, on request and at service stop, and node quarantine.
 
-use crate::support::{DEADLINE, Services, bootstrap, wait_until};
+use crate::support::{DEADLINE, Services, bootstrap, kill, wait_until};
+use rustix::process::Signal;
+use std::path::{Path, PathBuf};
+use std::time::Duration;
 
 fn owner(services: &Services, via: u32) -> u32 {
     wait_until("the group is online", DEADLINE, || {
@@ -72,14 +75,12 @@ fn quarantined_node_keeps_its_vote() {
     assert_eq!(node(&services).unwrap()["status_information"], 0);
 }
 
-#[test]
-fn last_of_the_nodes_that_stop_in_turn_waits_for_its_application() {
-    let dir = tempfile::tempdir().unwrap();
-    let mut services = bootstrap(dir.path(), 3);
-    let (ready, clean) = (dir.path().join("ready"), dir.path().join("clean"));
+/// Starts an application on n3. Returns the file that it creates if it is allowed to finish its stop.
+fn start_slow_application(services: &Services, dir: &Path) -> PathBuf {
+    let ready = dir.join("ready");
     // The stop takes longer than the 10 s that a service leaves its host.
     let command = r#"CommandLine=sh -c 'trap "sleep 11; touch clean; exit" TERM; touch ready; sleep 1000 & wait'"#;
-    let directory = format!("CurrentDirectory={}", dir.path().display());
+    let directory = format!("CurrentDirectory={}", dir.display());
     services.json(1, &["group", "create", "Db"]);
     services.json(
         1,
@@ -98,6 +99,33 @@ fn last_of_the_nodes_that_stop_in_turn_waits_for_its_application() {
     );
     services.json(1, &["group", "online", "Db", "--node", "n3"]);
     wait_until("it handles signals", DEADLINE, || ready.exists().then_some(()));
+    dir.join("clean")
+}
+
+#[test]
+fn node_that_is_stopped_during_an_election_waits_for_its_application() {
+    let dir = tempfile::tempdir().unwrap();
+    let mut services = bootstrap(dir.path(), 3);
+    services.json(1, &["cluster", "set", "SameSubnetDelay=2000", "SameSubnetThreshold=10"]);
+    let clean = start_slow_application(&services, dir.path());
+    let others = [1, 2].map(|id| services.node(id).pid());
+    others.iter().for_each(|pid| kill(*pid, Signal::STOP));
+    std::thread::scope(|scope| {
+        scope.spawn(|| {
+            // The fault: no leader for longer than an election normally takes, but for less than the lease.
+            std::thread::sleep(Duration::from_secs(4));
+            others.iter().for_each(|pid| kill(*pid, Signal::CONT));
+        });
+        assert!(services.node(3).stop().success());
+    });
+    assert!(clean.exists());
+}
+
+#[test]
+fn last_of_the_nodes_that_stop_in_turn_waits_for_its_application() {
+    let dir = tempfile::tempdir().unwrap();
+    let mut services = bootstrap(dir.path(), 3);
+    let clean = start_slow_application(&services, dir.path());
     for node in 1..=3 {
         assert!(services.node(node).stop().success());
     }
