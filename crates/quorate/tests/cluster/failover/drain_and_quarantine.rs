@@ -1,9 +1,8 @@
 //! Tests draining a node, on request and at service stop, and node quarantine.
 
-use crate::support::{DEADLINE, Services, bootstrap, kill, wait_until};
+use crate::support::{DEADLINE, Services, bootstrap, kill, run, wait_until};
 use rustix::process::Signal;
 use std::path::{Path, PathBuf};
-use std::time::Duration;
 
 fn owner(services: &Services, via: u32) -> u32 {
     wait_until("the group is online", DEADLINE, || {
@@ -110,11 +109,13 @@ fn node_that_is_stopped_during_an_election_waits_for_its_application() {
     let clean = start_slow_application(&services, dir.path());
     let others = [1, 2].map(|id| services.node(id).pid());
     others.iter().for_each(|pid| kill(*pid, Signal::STOP));
+    let frozen = services.socket(1).display().to_string();
     std::thread::scope(|scope| {
         scope.spawn(|| {
-            // The fault: no leader for longer than an election normally takes, but for less than the lease.
-            std::thread::sleep(Duration::from_secs(4));
+            // The outage lasts until a client gives up: longer than an election, and shorter than the lease.
+            let query = run(&["--cluster", &frozen, "--timeout", "4s", "group", "list"]);
             others.iter().for_each(|pid| kill(*pid, Signal::CONT));
+            assert!(!query.status.success());
         });
         assert!(services.node(3).stop().success());
     });
