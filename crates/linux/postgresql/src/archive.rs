@@ -76,6 +76,11 @@ fn is_partial(name: &str, own: &Wal, segment_bytes: u32) -> bool {
     })
 }
 
+/// An I/O error does not prove that there is nothing to archive.
+fn may_exist(path: &Path) -> bool {
+    path.try_exists().unwrap_or(true)
+}
+
 /// Fills in `archive_command`.
 fn command_line(template: &str, path: &Path) -> String {
     let (name, path) = (path.file_name().unwrap_or_default().to_string_lossy(), path.to_string_lossy());
@@ -109,9 +114,9 @@ impl Backlog {
         timeline.map_or_else(|| remove(&self.marker), |timeline| write_durably(&self.marker, &timeline.to_string()))
     }
 
-    /// Returns whether this server has archived as a primary, and has not joined another one since.
+    /// Returns whether this server may have archived as a primary, and has not joined another one since.
     pub fn was_archiving(&self) -> bool {
-        self.marker.exists()
+        may_exist(&self.marker)
     }
 
     /// Returns the files of `pg_wal` that the server has yet to archive.
@@ -119,7 +124,7 @@ impl Backlog {
         let wal = self.data.join("pg_wal");
         let statuses = file_names_if_present(&wal.join(STATUS))?;
         let names = statuses.iter().filter_map(|name| name.strip_suffix(".ready"));
-        Ok(names.filter(|name| wal.join(name).exists()).map(str::to_owned).collect())
+        Ok(names.filter(|name| may_exist(&wal.join(name))).map(str::to_owned).collect())
     }
 
     pub fn files(&self) -> Result<Vec<String>> {
@@ -163,7 +168,7 @@ impl Backlog {
             |name: &&String| is_leftover(name, own, segment_bytes) || forks && is_partial(name, own, segment_bytes);
         for name in file_names_if_present(&wal)?.iter().filter(is_skipped) {
             let status = |status: &str| wal.join(STATUS).join(format!("{name}.{status}"));
-            if !status("ready").exists() {
+            if !may_exist(&status("ready")) {
                 File::create(status("done")).with_path(&wal)?;
             }
         }
@@ -283,6 +288,20 @@ mod tests {
             backlog.skip_leftovers(&own, next_timeline, 1 << 24).unwrap();
             assert_eq!(wal.join(STATUS).join("000000010000000000000003.done").exists(), is_skipped);
         }
+    }
+
+    #[test]
+    fn file_that_cannot_be_examined_counts_as_unarchived() {
+        let data = tempfile::tempdir().unwrap();
+        let wal = data.path().join("pg_wal");
+        fs::create_dir_all(wal.join(STATUS)).unwrap();
+        File::create(wal.join(STATUS).join("01.ready")).unwrap();
+        let backlog = Backlog { path: PathBuf::new(), data: data.path().into(), marker: data.path().join("marker") };
+        assert!(!backlog.was_archiving() && backlog.ready_files().unwrap().is_empty());
+        for path in [&backlog.marker, &wal.join("01")] {
+            std::os::unix::fs::symlink(path, path).unwrap();
+        }
+        assert!(backlog.was_archiving() && backlog.ready_files().unwrap().contains("01"));
     }
 
     #[test]
