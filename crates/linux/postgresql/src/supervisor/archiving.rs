@@ -6,7 +6,7 @@ use crate::archive::{self, Backlog};
 use crate::connection::Connection;
 use crate::error::{Error, Result};
 use replication::request::Assignment;
-use replication::streaming::{Status, Wal};
+use replication::streaming::{Action, Instruction, Wal};
 use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, Ordering};
 use std::time::{Duration, Instant};
@@ -26,9 +26,9 @@ const ELECTION_TIMEOUT: Duration = Duration::from_secs(2);
 pub(super) struct State {
     pub backlog: Backlog,
     has_backlog: bool,
-    /// The server was the primary in this attempt, and has not joined another one since. Otherwise its `.ready` files may
-    /// be those of a restore that nobody has accepted.
-    pub was_primary: bool,
+    /// The term in which the server was the primary in this attempt, unless it has joined another one since. Without one,
+    /// its `.ready` files may be of an abandoned timeline or an unaccepted restore, which only a primary's history tells.
+    pub primary_term: Option<u64>,
     task: Option<JoinHandle<Result<()>>>,
     /// Ends the task after its present file.
     should_stop: Arc<AtomicBool>,
@@ -45,7 +45,7 @@ impl State {
         Ok(State {
             backlog,
             has_backlog,
-            was_primary: false,
+            primary_term: None,
             task: None,
             should_stop: Arc::default(),
             due: Instant::now(),
@@ -62,9 +62,15 @@ impl State {
     /// Like [`State::has_unarchived_log`], for a server that has been shut down.
     pub fn is_log_left(&self) -> Result<bool> {
         let backlog = &self.backlog;
-        let is_in_data = if self.was_primary { !backlog.ready_files()?.is_empty() } else { backlog.was_archiving() };
+        let is_in_data =
+            if self.primary_term.is_some() { !backlog.ready_files()?.is_empty() } else { backlog.was_archiving() };
         Ok(is_in_data || !backlog.files()?.is_empty())
     }
+}
+
+/// Returns whether the database has no primary. The hand-over after this replica's own term does not count.
+fn may_delay_election(instruction: &Instruction, primary_term: Option<u64>) -> bool {
+    !matches!(instruction.action, Action::Follow(_)) && primary_term.is_none_or(|term| instruction.term > term + 1)
 }
 
 impl Supervisor {
@@ -77,7 +83,7 @@ impl Supervisor {
             (self.archiving.backlog.clone(), own.clone(), primary.clone(), self.segment_bytes);
         let files =
             blocking(move || backlog.take_over(&own, &primary, segment_bytes).and_then(|()| backlog.files())).await?;
-        (self.archiving.has_backlog, self.archiving.was_primary) = (!files.is_empty(), false);
+        (self.archiving.has_backlog, self.archiving.primary_term) = (!files.is_empty(), None);
         self.push_backlog().await
     }
 
@@ -128,7 +134,7 @@ impl Supervisor {
                 pushed.unwrap_or_else(|error| eprintln!("the rest of the log cannot be archived: {error}"));
             }
             () = self.stop_timeout() => eprintln!("the rest of the log was not archived in time"),
-            () = self.next_election() => eprintln!("the rest of the log is not archived, because of a failover"),
+            () = self.pending_election() => eprintln!("the rest of the log is not archived, because a failover may wait"),
         }
         let is_left = self.archiving.is_log_left()?;
         self.update_report(|report| report.details.has_unarchived_log = is_left);
@@ -143,15 +149,10 @@ impl Supervisor {
         sleep(STOP_TIMEOUT).await;
     }
 
-    /// Returns soon after another replica has ceased to be the primary. The election may need this one, which can only
-    /// take part in its next attempt.
-    async fn next_election(&self) {
-        let mut assignments = self.assignments.clone();
-        let mut known = assignments.borrow().instruction.term;
-        if let Status::Demoted { term } = self.reports.borrow().status {
-            known = known.max(term + 1);
-        }
-        drop(assignments.wait_for(|it| it.instruction.term > known).await);
+    /// Returns soon if an election may need this replica, which can only take part in its next attempt.
+    async fn pending_election(&self) {
+        let (mut assignments, primary_term) = (self.assignments.clone(), self.archiving.primary_term);
+        drop(assignments.wait_for(|it| may_delay_election(&it.instruction, primary_term)).await);
         self.archiving.should_stop.store(true, Ordering::Relaxed);
         sleep(ELECTION_TIMEOUT).await;
     }
@@ -163,7 +164,7 @@ impl Supervisor {
             && self.configured_value("archive_mode", "postgresql.conf").await.is_ok_and(|mode| mode == "off");
         if is_off {
             backlog.note_archiving(None)?;
-            self.archiving.was_primary = false;
+            self.archiving.primary_term = None;
         }
         Ok(is_off)
     }
@@ -173,8 +174,8 @@ impl Supervisor {
             // What has failed is tried again below.
             drop(task.await);
         }
-        let State { backlog, should_stop, was_primary, .. } = &self.archiving;
-        if *was_primary && !backlog.ready_files()?.is_empty() {
+        let State { backlog, should_stop, primary_term, .. } = &self.archiving;
+        if primary_term.is_some() && !backlog.ready_files()?.is_empty() {
             backlog.push_ready(&self.archive_command().await?, should_stop).await?;
         }
         if !backlog.files()?.is_empty() {

@@ -140,7 +140,7 @@ impl Supervisor {
     pub(super) fn begin_term(&mut self, assignment: &Assignment, leadership: &Leadership, wal: &Wal) -> Result<()> {
         self.wal_files.reserve_timelines(wal.end.timeline, leadership.timeline)?;
         self.archiving.backlog.skip_leftovers(wal, leadership.timeline, self.segment_bytes)?;
-        self.archiving.was_primary = true;
+        self.archiving.primary_term = Some(assignment.instruction.term);
         self.primary = Some(State::new(assignment.instruction.term, wal.system, &leadership.quorum));
         self.set_problem(Topic::Replication, None);
         Ok(())

@@ -129,7 +129,18 @@ fn failover_ends_the_wait_for_a_hung_archive() {
     it.sh(&first, &format!("quorate --no-wait node drain {first}"));
     it.eventually(&first, "quorate replica list | grep 'waits for the archive'");
     it.db.lab.power_off(&it.sh(&first, "quorate replica list | awk '$3 == \"Primary\" { print $2 }'"));
-    it.eventually(&first, "quorate resource log DB-replica | grep 'because of a failover'");
+    it.eventually(&first, "quorate resource log DB-replica | grep 'a failover may wait'");
+}
+
+#[test]
+#[ignore = "slow: ./check full ignored"]
+fn standby_without_a_primary_does_not_wait_for_a_hung_archive() {
+    let Some(it) = Fixture::with_database(3, "'Settings=archive_mode=on,archive_command=sleep 1000'") else { return };
+    let first = it.healthy();
+    it.sh(&first, "quorate --timeout 5m group move DB");
+    it.healthy();
+    it.sh(&first, "quorate --timeout 5m group offline DB; quorate --no-wait group offline DB-replica");
+    it.eventually(&first, "quorate resource log DB-replica | grep 'a failover may wait'");
 }
 
 #[test]
