@@ -196,6 +196,17 @@ impl Supervisor {
         blocking(move || backlog.unlink_from_data()).await
     }
 
+    /// Records whether the primary archives its timeline, so that its loss or stop can be reported.
+    pub(super) async fn note_archiving(&mut self, connection: &Connection, timeline: u32) -> Result<()> {
+        if self.archiving.noted != Some(timeline) {
+            let is_on = connection.row("SELECT current_setting('archive_mode') <> 'off'").await?.is_true(0);
+            self.archiving.backlog.note_archiving(is_on.then_some(timeline))?;
+            self.archiving.noted = Some(timeline);
+            self.update_report(|report| report.details.has_unarchived_log = self.archiving.has_unarchived_log());
+        }
+        Ok(())
+    }
+
     pub(super) async fn watch_archiver(&mut self, connection: &Connection, assignment: &Assignment) -> Result<()> {
         let Some(timeline) = self.primary.as_ref().and_then(|primary| primary.timeline()) else {
             self.set_problem(Topic::Archiver, None);
@@ -206,10 +217,7 @@ impl Supervisor {
         let row = connection.row(query).await?;
         let is_on = row.is_true(0);
         self.set_problem(Topic::Archiver, row.is_true(2).then(|| format!("it cannot archive {}", row.text(3))));
-        if self.archiving.noted != Some(timeline) {
-            self.archiving.backlog.note_archiving(is_on.then_some(timeline))?;
-            self.archiving.noted = Some(timeline);
-        }
+        self.note_archiving(connection, timeline).await?;
         let is_archived = self.wal_files.0.join(format!("archive_status/{timeline:08X}.history.done")).exists();
         if is_on
             && is_archived

@@ -103,7 +103,12 @@ impl Supervisor {
                 }
                 return Ok(BUSY);
             }
-            None => self.open_timeline(connection, assignment, leadership.timeline).await?,
+            None => {
+                let status = self.open_timeline(connection, assignment, leadership.timeline).await?;
+                // A failure is no reason to give up the promotion. Housekeeping tries again, and reports it.
+                drop(self.note_archiving(connection, status.wal.end.timeline).await);
+                status
+            }
         };
         self.state().observe(connection, &endpoint, leadership, &mut status).await?;
         let limit = assignment.context.as_ref().map_or(0, |context| context.replay_lag_max_ms);

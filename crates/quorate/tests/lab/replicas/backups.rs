@@ -145,6 +145,17 @@ fn standby_without_a_primary_does_not_wait_for_a_hung_archive() {
 
 #[test]
 #[ignore = "slow: ./check full ignored"]
+fn primary_that_is_lost_right_after_its_promotion_is_reported() {
+    let Some(it) = Fixture::with_database(3, "Settings=archive_mode=on,archive_command=true") else { return };
+    let first = it.healthy();
+    let second = if first == "n1" { "n2" } else { "n1" };
+    it.sh(&first, &format!("quorate --timeout 5m group move DB {second}"));
+    it.db.lab.power_off(second);
+    it.eventually(&first, "quorate replica list | grep 'the archive may lack'");
+}
+
+#[test]
+#[ignore = "slow: ./check full ignored"]
 fn no_backlog_remains_when_archiving_is_turned_off() {
     let Some(it) = Fixture::with_database(3, "Settings=archive_mode=on,archive_command=true") else { return };
     it.sh("n1", "quorate resource set DB-replica Settings=archive_mode=off");
