@@ -260,7 +260,6 @@ pub(crate) async fn node_up(session: &Session<'_>, node: &str) -> Result<client:
 /// Waits until the node's drain has finished. Fails with the drain's error code.
 pub(crate) async fn drained(session: &Session<'_>, node: &str) -> Result<client::NodeView, Failure> {
     const IN_PROGRESS: u32 = 1;
-    const FAILED: u32 = 3;
     let progress = Progress::start(session, &format!("Draining {node}"));
     let until = |now: &client::NodeView| {
         progress.show(&format!("{}: {} groups left", now.name, now.groups.len()));
@@ -269,21 +268,27 @@ pub(crate) async fn drained(session: &Session<'_>, node: &str) -> Result<client:
     let waited = session.client.wait_for_node(node, until, session.global.timeout).await;
     progress.finish();
     let now = waited.map_err(|refusal| timed_out(refusal, "Node", node, "finish draining"))?;
-    if now.drain_status != FAILED && now.state() == model::NodeState::Up {
-        let message = format!("Node {} was resumed while it was being drained", now.name);
-        return Err(
-            Failure::failed(Win32Code::ERROR_CANCELLED, message).next(shell::quorate(&["node", "show", &now.name]))
-        );
-    }
-    if now.drain_status != FAILED {
-        return Ok(now);
-    }
-    let message = format!("The drain of node {} failed; still on the node: {}", now.name, now.groups.join(", "));
-    Err(Failure::failed(Win32Code(now.drain_error_code), message).next(shell::quorate(&[
-        "events",
-        "--for",
-        &format!("node:{}", now.name),
-    ])))
+    drain_result(now)
+}
+
+fn drain_result(node: client::NodeView) -> Result<client::NodeView, Failure> {
+    const COMPLETED: u32 = 2;
+    const FAILED: u32 = 3;
+    let is_down = node.state() == NodeState::Down;
+    let code = match node.drain_status {
+        COMPLETED => return Ok(node),
+        FAILED => Win32Code(node.drain_error_code),
+        // Below level 4, a node that stops loses its drain status.
+        _ if is_down && node.groups.is_empty() => return Ok(node),
+        _ if is_down => Win32Code::ERROR_CLUSTER_NODE_DOWN,
+        _ => {
+            let message = format!("Node {} was resumed while it was being drained", node.name);
+            let show = shell::quorate(&["node", "show", &node.name]);
+            return Err(Failure::failed(Win32Code::ERROR_CANCELLED, message).next(show));
+        }
+    };
+    let message = format!("The drain of node {} failed; still on the node: {}", node.name, node.groups.join(", "));
+    Err(Failure::failed(code, message).next(shell::quorate(&["events", "--for", &format!("node:{}", node.name)])))
 }
 
 /// Waits until the group has been deleted.
@@ -377,6 +382,27 @@ impl Progress {
     fn finish(&self) {
         if let Some(bar) = &self.bar {
             bar.finish_and_clear();
+        }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn drain_succeeds_only_if_it_has_emptied_the_node() {
+        for (state, drain_status, groups, is_drained) in [
+            ("Paused", 2, 0, true),
+            ("Paused", 3, 1, false),
+            ("Paused", 0, 1, false),
+            ("Up", 0, 0, false),
+            ("Down", 0, 1, false),
+            ("Down", 0, 0, true),
+        ] {
+            let mut node = client::NodeView::default();
+            (node.state, node.drain_status, node.groups) = (state.into(), drain_status, vec!["Web".into(); groups]);
+            assert_eq!(drain_result(node).is_ok(), is_drained, "{state} {drain_status} {groups}");
         }
     }
 }
