@@ -115,6 +115,15 @@ impl Machines {
         }
     }
 
+    /// Deletes the checks of earlier pages, which may fail without their groups.
+    pub fn delete_node_checks(&self) {
+        let checks =
+            self.cluster.json(&self.lab, "n1", &["node-check", "list"]).unwrap_or_else(|error| panic!("{error}"));
+        for check in checks.as_array().expect("a list") {
+            self.run_ok(&format!("quorate node-check delete {}", check["name"]));
+        }
+    }
+
     /// Waits until all services have exited, then starts them again.
     pub fn start_services(&self) {
         lab::wait::until("all services have ended", crate::support::DEADLINE, || {

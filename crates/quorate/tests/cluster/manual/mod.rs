@@ -162,6 +162,7 @@ fn pages_with_examples_work() {
     let mut errors = Vec::new();
     for page in &pages {
         machines.delete_groups();
+        machines.delete_node_checks();
         errors.extend(run_page(&machines, page));
     }
     let [shutdown, destroy] = FINAL_COMMANDS;
