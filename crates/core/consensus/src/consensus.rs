@@ -1,9 +1,9 @@
 //! [`Consensus`], one voter's Raft state machine. `node` feeds it ticks, messages and proposals, and executes each
 //! [`Ready`] that it returns.
 
-mod log_queries;
-
 mod election;
+mod log_queries;
+mod transfer;
 
 use bytes::Bytes;
 use model::{VOTERS_MAX, VoterId};
@@ -90,6 +90,8 @@ pub struct Consensus {
     loss: Option<LogLoss>,
     has_never_voted: bool,
     ticks: u64,
+    /// Term and last index at the latest transfer of the leadership.
+    last_transfer: (u64, u64),
     pub(crate) extra: ExtraVoterState,
 }
 
@@ -130,6 +132,7 @@ impl Consensus {
             loss: None,
             has_never_voted: config.has_never_voted,
             ticks: 0,
+            last_transfer: (0, 0),
             extra: ExtraVoterState::default(),
         };
         consensus.update_extra_voter();
@@ -150,6 +153,7 @@ impl Consensus {
         self.ticks += 1;
         self.extra.presence.tick();
         self.engine.tick();
+        self.outbox.tick();
         self.election_timer.tick(self.outbox.is_writing_vote());
         if self.engine.raft.election_elapsed >= self.election_timer.timeout_ticks() && self.try_campaign() {
             self.election_timer.randomize_timeout();
@@ -244,16 +248,6 @@ impl Consensus {
             self.postponed_reads.push(message);
         } else {
             let _ = self.engine.raft.step(message);
-        }
-    }
-
-    /// Transfers the leadership, if this node has it: proposals are refused until `to` has caught up and leads, or
-    /// until an election timeout has passed. Does nothing while the majority depends on a vote that `to` cannot get
-    /// (witness 9).
-    pub fn transfer_leader(&mut self, to: VoterId) {
-        if self.is_leader() && !self.depends_on_extra() {
-            self.flush_proposals();
-            self.engine.transfer_leader(to.as_u64());
         }
     }
 

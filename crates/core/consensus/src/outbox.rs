@@ -39,9 +39,19 @@ pub(crate) struct Outbox {
     last_number: u64,
     in_flight: VecDeque<InFlight>,
     released: Vec<Message>,
+    stalled_ticks: u64,
 }
 
 impl Outbox {
+    pub(crate) fn tick(&mut self) {
+        self.stalled_ticks += u64::from(!self.is_idle());
+    }
+
+    /// Returns for how long batches have been in flight without one completing.
+    pub(crate) fn stalled_ticks(&self) -> u64 {
+        self.stalled_ticks
+    }
+
     pub(crate) fn is_idle(&self) -> bool {
         self.in_flight.is_empty()
     }
@@ -85,6 +95,7 @@ impl Outbox {
         let mut all = None;
         while self.in_flight.front().is_some_and(|batch| batch.number <= number) {
             let batch = self.in_flight.pop_front()?;
+            self.stalled_ticks = 0;
             let all = all.get_or_insert_with(Persisted::default);
             all.engine_number = batch.engine_number;
             all.term = batch.vote_term.or(all.term);

@@ -89,6 +89,13 @@ impl Consensus {
         self.extra.proxy.as_ref().is_some_and(depends)
     }
 
+    /// Returns whether the other voters could elect a leader without this one's vote.
+    pub(crate) fn others_have_majority(&mut self) -> bool {
+        let view = self.raft_view();
+        let has_extra = self.extra.proxy.as_ref().is_some_and(ExtraVoterProxy::is_available_to_others);
+        view.present + usize::from(has_extra) > view.quorum
+    }
+
     /// Starts finding or creating the record of a witness before it becomes a voter. An earlier result is discarded,
     /// because that record may be gone.
     pub fn introduce_witness(&mut self, witness: VoterId) {
@@ -220,6 +227,7 @@ impl Consensus {
         let counts_stalled = injected!(self.extra.fault == InjectedWitnessFault::StalledVotersCount);
         let counts_unresponsive = injected!(self.extra.fault == InjectedWitnessFault::UnresponsiveVotersCount);
         let is_being_demoted = self.engine.raft.state != StateRole::Follower && self.is_being_demoted();
+        let has_unwritten_transfer = self.has_unwritten_transfer();
         let ExtraVoterState { presence, unresponsive, .. } = &mut self.extra;
         let progress = self.engine.raft.prs();
         let matched = |voter: &VoterId| progress.get(voter.as_u64()).map_or(0, |progress| progress.matched);
@@ -242,6 +250,7 @@ impl Consensus {
         }
         RaftView {
             is_being_demoted,
+            has_unwritten_transfer,
             tick: presence.now(),
             term: self.engine.raft.term,
             role: self.engine.raft.state,

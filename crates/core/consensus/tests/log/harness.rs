@@ -6,7 +6,10 @@
 use std::collections::{BTreeMap, BTreeSet, VecDeque};
 
 use bytes::Bytes;
-use consensus::io::{EntryKind, LogEntry, Message, Persist, Ready, Role, Snapshot, Status, Stored, Voters};
+use consensus::io::{
+    EntryKind, LogEntry, Message, Persist, Ready, Record, Role, Snapshot, Status, Stored, Voters, WitnessRequest,
+    WitnessResponse,
+};
 use consensus::{Config, Consensus};
 use model::{NodeId, VoterId};
 
@@ -101,6 +104,8 @@ pub(crate) struct Node {
     pub(crate) log: Option<Consensus>,
     pub(crate) disk: Stored,
     pub(crate) pending_writes: VecDeque<Persist>,
+    /// The disk completes no write before this step.
+    pub(crate) disk_busy_until: u64,
     pub(crate) state: State,
     pub(crate) committed: Vec<LogEntry>,
     pub(crate) completed_reads: Vec<(u64, u64)>,
@@ -152,6 +157,8 @@ pub(crate) struct Cluster {
     pub(crate) snapshots_lost: bool,
     /// Nodes whose disk was tampered with.
     pub(crate) damaged: BTreeSet<VoterId>,
+    /// Version and content of the witness's record.
+    witness: (u64, Record),
 }
 
 impl Cluster {
@@ -173,6 +180,7 @@ impl Cluster {
             sent_by_kind: BTreeMap::new(),
             snapshots_lost: false,
             damaged: BTreeSet::new(),
+            witness: (1, Record::default()),
         };
         for node in nodes {
             cluster.add(*node, voters(nodes));
@@ -196,6 +204,7 @@ impl Cluster {
             log: None,
             disk: Stored::default(),
             pending_writes: VecDeque::new(),
+            disk_busy_until: 0,
             state: State::default(),
             committed: Vec::new(),
             completed_reads: Vec::new(),
@@ -271,7 +280,7 @@ impl Cluster {
 
     /// Completes some of the pending disk writes.
     fn complete_writes(&mut self, id: VoterId) {
-        while !self.random.percent(self.fault_rates.slow_disk) {
+        while self.now >= self.nodes[&id].disk_busy_until && !self.random.percent(self.fault_rates.slow_disk) {
             let node = self.nodes.get_mut(&id).unwrap();
             let (Some(batch), Some(log)) = (node.pending_writes.pop_front(), &mut node.log) else { return };
             write_batch(&mut node.disk, &batch);
@@ -291,7 +300,22 @@ impl Cluster {
         }
     }
 
+    fn call_witness(&mut self, request: WitnessRequest) -> WitnessResponse {
+        match request {
+            WitnessRequest::Replace { version, record, .. } if version == self.witness.0 + 1 => {
+                self.witness = (version, record)
+            }
+            WitnessRequest::Advance(committed) => self.witness.1 = self.witness.1.advanced_to(committed),
+            _ => return WitnessResponse::Found { version: self.witness.0, record: self.witness.1 },
+        }
+        WitnessResponse::Written
+    }
+
     fn handle(&mut self, id: VoterId, ready: Ready) {
+        for call in ready.witness {
+            let response = self.call_witness(call.request);
+            self.node(id).log().handle_witness_response(call.witness, response);
+        }
         for message in ready.messages {
             self.send(message);
         }

@@ -4,6 +4,7 @@ mod harness;
 
 mod chaos;
 mod elections;
+mod hung_leader;
 mod invalid_messages;
 mod log_loss;
 mod reads;

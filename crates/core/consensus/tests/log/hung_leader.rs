@@ -1,0 +1,99 @@
+//! A leader whose disk hangs cannot vote, so it must leave its successor a majority, or stay.
+
+use crate::harness::{Cluster, ELECTION_TICKS_MAX, voter, voters};
+use consensus::io::ExtraVote;
+use model::VoterId;
+
+/// Returns a cluster of two nodes and `extra`, its leader and its follower.
+fn two_nodes_and(extra: VoterId, seed: u64) -> (Cluster, VoterId, VoterId) {
+    let (mut cluster, mut founding) = (Cluster::new(&[], seed), voters(&[1, 2]));
+    founding.voters.push(extra);
+    for node in [1, 2] {
+        cluster.add(node, founding.clone());
+    }
+    cluster.wait("node 1 leads", |cluster| {
+        cluster.run(ELECTION_TICKS_MAX);
+        let leader = cluster.wait_for_leader();
+        cluster.node(leader).log().return_witness_vote();
+        cluster.run(ELECTION_TICKS_MAX);
+        cluster.node(voter(2)).log().transfer_leader(voter(1));
+        leader == voter(1)
+    });
+    (cluster, voter(1), voter(2))
+}
+
+fn hang_disk(cluster: &mut Cluster, leader: VoterId) {
+    cluster.node(leader).disk_busy_until = u64::MAX;
+    cluster.node(leader).log().propose("unwritten".into()).unwrap();
+    cluster.run(ELECTION_TICKS_MAX);
+}
+
+#[track_caller]
+fn assert_leader_stays(cluster: &mut Cluster, leader: VoterId, follower: VoterId) {
+    cluster.node(leader).log().transfer_leader(follower);
+    cluster.run(3 * ELECTION_TICKS_MAX);
+    assert_eq!(cluster.leader(), Some(leader));
+}
+
+#[test]
+fn successor_with_a_slow_disk_gets_the_witness() {
+    for write_ticks in [0, 5, 14, 30, 100] {
+        let (mut cluster, leader, follower) = two_nodes_and(VoterId::witness(1, 1), write_ticks);
+        hang_disk(&mut cluster, leader);
+        cluster.node(follower).disk_busy_until = cluster.now + write_ticks;
+        cluster.node(leader).log().transfer_leader(follower);
+        cluster.wait("the follower leads", |cluster| cluster.leader() == Some(follower));
+    }
+}
+
+#[test]
+fn leader_returns_the_witness_before_it_transfers() {
+    let (mut cluster, leader, follower) = two_nodes_and(VoterId::witness(1, 1), 1);
+    cluster.isolate(follower);
+    cluster.wait("the leader has the vote", |cluster| cluster.node(leader).status().extra.vote != ExtraVote::None);
+    cluster.heal();
+    hang_disk(&mut cluster, leader);
+    assert_leader_stays(&mut cluster, leader, follower);
+
+    cluster.node(leader).log().return_witness_vote();
+    cluster.run(ELECTION_TICKS_MAX);
+    cluster.node(leader).log().transfer_leader(follower);
+    cluster.wait("the follower leads", |cluster| cluster.leader() == Some(follower));
+}
+
+#[test]
+fn leader_with_a_working_disk_takes_the_witness_if_its_successor_dies() {
+    let (mut cluster, leader, follower) = two_nodes_and(VoterId::witness(1, 1), 1);
+    let term = cluster.node(leader).status().term;
+    cluster.node(leader).log().propose("last".into()).unwrap();
+    cluster.node(leader).log().transfer_leader(follower);
+    cluster.crash(follower);
+    cluster.write_commands(2);
+    assert_eq!(cluster.node(leader).status().term, term);
+}
+
+#[test]
+fn leader_stays_only_if_the_second_vote_is_its_own() {
+    let (mut cluster, leader, follower) = two_nodes_and(VoterId::second(voter(1)), 1);
+    hang_disk(&mut cluster, leader);
+    assert_leader_stays(&mut cluster, leader, follower);
+
+    let (mut cluster, leader, follower) = two_nodes_and(VoterId::second(voter(2)), 1);
+    hang_disk(&mut cluster, leader);
+    cluster.node(leader).log().transfer_leader(follower);
+    cluster.wait("the follower leads", |cluster| cluster.leader() == Some(follower));
+}
+
+#[test]
+fn leader_of_three_stays_while_a_follower_is_down() {
+    let (mut cluster, leader) = Cluster::with_leader(&[1, 2, 3], 1);
+    let others: Vec<VoterId> = cluster.nodes.keys().copied().filter(|id| *id != leader).collect();
+    cluster.crash(others[1]);
+    hang_disk(&mut cluster, leader);
+    assert_leader_stays(&mut cluster, leader, others[0]);
+
+    cluster.start(others[1]);
+    cluster.run(ELECTION_TICKS_MAX);
+    cluster.node(leader).log().transfer_leader(others[0]);
+    cluster.wait("the follower leads", |cluster| cluster.leader() == Some(others[0]));
+}
