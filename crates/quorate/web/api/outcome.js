@@ -10,6 +10,7 @@ import { sleep } from './stream.js';
 /** CLUSGRP_STATUS_WAITING_IN_QUEUE_FOR_MOVE */
 export const MOVE_IS_QUEUED = 0x4;
 const DRAIN_IN_PROGRESS = 1;
+const DRAIN_COMPLETED = 2;
 const DRAIN_FAILED = 3;
 /** A success has to last this long, because a program that exits at once is online for a moment. */
 const SUCCESS_HOLD_MS = 1_000;
@@ -144,8 +145,9 @@ function drainCheck(node, plan) {
     return async () => {
         const { drain_status: status, state, groups } = await read('node-show', { node });
         if (status === DRAIN_IN_PROGRESS) return null;
-        if (status !== DRAIN_FAILED && state === 'Paused') return await runningAgain();
-        const why = status === DRAIN_FAILED ? `still on it: ${groups.join(', ')}` : `it is ${state.toLowerCase()}`;
+        if (status === DRAIN_COMPLETED) return await runningAgain();
+        const interruption = state === 'Up' || state === 'Paused' ? 'it was resumed' : `it is ${state.toLowerCase()}`;
+        const why = status === DRAIN_FAILED ? `still on it: ${groups.join(', ')}` : interruption;
         return { text: `The drain of ${node} has failed; ${why}`, isFailure: true };
     };
 }
