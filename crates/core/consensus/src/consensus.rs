@@ -29,6 +29,8 @@ use crate::witness::ExtraVoterState;
 const OFFER_TIMEOUTS: usize = 20;
 /// Maximum number of reads from other nodes that wait for a new leader's first commit.
 const POSTPONED_READS_MAX: usize = 1024;
+/// Five seconds by default. A disk that is merely busy may take seconds for one write.
+const DISK_STALLED_TICKS: u64 = 100;
 
 /// See [`Consensus::skips_heartbeat`].
 const LEARNER_HEARTBEAT_DIVISOR: u64 = 5;
@@ -92,6 +94,7 @@ pub struct Consensus {
     ticks: u64,
     /// Term and last index at the latest transfer of the leadership.
     last_transfer: (u64, u64),
+    is_leaving: bool,
     pub(crate) extra: ExtraVoterState,
 }
 
@@ -133,6 +136,7 @@ impl Consensus {
             has_never_voted: config.has_never_voted,
             ticks: 0,
             last_transfer: (0, 0),
+            is_leaving: false,
             extra: ExtraVoterState::default(),
         };
         consensus.update_extra_voter();
@@ -366,6 +370,7 @@ impl Consensus {
             own_term_committed: is_leader && raft.commit_to_current_term(),
             voters: self.current_voters().clone(),
             progress,
+            is_disk_stalled: self.outbox.stalled_ticks() >= DISK_STALLED_TICKS,
             extra: self.extra_status(),
         }
     }

@@ -149,6 +149,8 @@ pub enum WitnessResponse {
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Default)]
 pub struct ExtraVoterStatus {
     pub vote: ExtraVote,
+    /// Set if this node may hold the witness's vote, even as a follower, and no other node leads and could take it over.
+    pub is_withheld: bool,
     /// Set if it has not responded for a long time, so that a majority cannot rely on it.
     pub is_unreachable: bool,
     /// Set if it responded to the latest request.
@@ -252,5 +254,7 @@ pub struct Status {
     pub voters: Voters,
     /// On a leader, the highest index that each other node is known to have.
     pub progress: Vec<(VoterId, u64)>,
+    /// Set if this node has been waiting for a write for a long time.
+    pub is_disk_stalled: bool,
     pub extra: ExtraVoterStatus,
 }

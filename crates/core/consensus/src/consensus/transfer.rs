@@ -23,10 +23,16 @@ impl Consensus {
         self.last_transfer = (self.current_term(), self.engine.raft.raft_log.last_index());
     }
 
-    /// Returns whether this leader has asked another node to lead, and has not yet written the log that it had then.
-    /// The engine forgets a transfer after an election timeout, when a successor with a slow disk is still campaigning.
-    pub(crate) fn has_unwritten_transfer(&self) -> bool {
+    /// Sets whether this voter is about to exit, while another one stays.
+    pub fn set_leaving(&mut self, is_leaving: bool) {
+        self.is_leaving = is_leaving;
+    }
+
+    /// Returns whether this leader has asked another node to lead, and may be unable to vote for it: it is leaving, or
+    /// has not yet written the log that it had then. The engine forgets a transfer after an election timeout, when a
+    /// successor with a slow disk is still campaigning.
+    pub(crate) fn yields_to_successor(&self) -> bool {
         let (term, last_index) = self.last_transfer;
-        term == self.current_term() && self.engine.raft.raft_log.persisted < last_index
+        term == self.current_term() && (self.is_leaving || self.engine.raft.raft_log.persisted < last_index)
     }
 }

@@ -132,7 +132,9 @@ impl Consensus {
             };
         let is_dropped =
             injected!(self.extra.fault == InjectedWitnessFault::DroppedEarly) && self.extra.introduced.is_some();
+        let has_other_leader = !self.is_leader() && self.engine.raft.leader_id != raft::INVALID_ID;
         ExtraVoterStatus {
+            is_withheld: !has_other_leader && proxy.is_some_and(ExtraVoterProxy::may_hold_witness),
             vote: proxy.filter(|_| self.is_leader()).map_or(ExtraVote::None, |proxy| proxy.vote_status(term)),
             is_unreachable: proxy.is_some_and(|proxy| proxy.is_unreachable(tick) || is_dropped),
             has_responded: proxy.is_some_and(|proxy| proxy.found_at().is_some()),
@@ -227,7 +229,7 @@ impl Consensus {
         let counts_stalled = injected!(self.extra.fault == InjectedWitnessFault::StalledVotersCount);
         let counts_unresponsive = injected!(self.extra.fault == InjectedWitnessFault::UnresponsiveVotersCount);
         let is_being_demoted = self.engine.raft.state != StateRole::Follower && self.is_being_demoted();
-        let has_unwritten_transfer = self.has_unwritten_transfer();
+        let yields_to_successor = self.yields_to_successor();
         let ExtraVoterState { presence, unresponsive, .. } = &mut self.extra;
         let progress = self.engine.raft.prs();
         let matched = |voter: &VoterId| progress.get(voter.as_u64()).map_or(0, |progress| progress.matched);
@@ -250,7 +252,7 @@ impl Consensus {
         }
         RaftView {
             is_being_demoted,
-            has_unwritten_transfer,
+            yields_to_successor,
             tick: presence.now(),
             term: self.engine.raft.term,
             role: self.engine.raft.state,

@@ -54,8 +54,8 @@ pub(crate) struct RaftView {
     pub leader_silent_ticks: usize,
     /// Set while this candidate or leader has an unapplied change in its log that takes its own vote.
     pub is_being_demoted: bool,
-    /// Set from a transfer of the leadership until this leader's disk has shown that it works.
-    pub has_unwritten_transfer: bool,
+    /// Set if this leader has asked another node to lead, and may be unable to vote for it.
+    pub yields_to_successor: bool,
 }
 
 /// A vote or pre-vote request from the engine.
@@ -179,8 +179,12 @@ impl ExtraVoterProxy {
 
     /// Returns whether another node could get the vote, as far as this one knows.
     pub(crate) fn is_available_to_others(&self) -> bool {
+        !self.is_own_second_vote() && !self.may_hold_witness()
+    }
+
+    pub(crate) fn may_hold_witness(&self) -> bool {
         let is_held = self.cached_record.is_some_and(|(_, record)| record.is_held_by(self.me));
-        !self.is_own_second_vote() && !is_held && !matches!(self.in_flight, Some(WitnessRequest::Replace { .. }))
+        is_held || matches!(self.in_flight, Some(WitnessRequest::Replace { .. }))
     }
 
     fn is_own_second_vote(&self) -> bool {
@@ -393,8 +397,8 @@ impl ExtraVoterProxy {
         }
         // Leave a free vote alone while it is not needed. A held vote is always taken over, or another node might need
         // it later and find its holder gone. A successor looks absent while it writes its new term, and needs the vote
-        // if this node cannot write its own (witness 9).
-        if (!lacks_quorum || view.has_unwritten_transfer)
+        // if this node cannot cast its own (witness 9).
+        if (!lacks_quorum || view.yields_to_successor)
             && let Vote::Free(end) = record.vote
         {
             return self.poll_idle(view, end);

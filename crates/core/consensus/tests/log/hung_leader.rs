@@ -1,4 +1,4 @@
-//! A leader whose disk hangs cannot vote, so it must leave its successor a majority, or stay.
+//! A leader that exits, or whose disk hangs, cannot vote, so it must leave its successor a majority, or stay.
 
 use crate::harness::{Cluster, ELECTION_TICKS_MAX, voter, voters};
 use consensus::io::ExtraVote;
@@ -33,6 +33,7 @@ fn assert_leader_stays(cluster: &mut Cluster, leader: VoterId, follower: VoterId
     cluster.node(leader).log().transfer_leader(follower);
     cluster.run(3 * ELECTION_TICKS_MAX);
     assert_eq!(cluster.leader(), Some(leader));
+    assert!(cluster.node(leader).status().is_disk_stalled && !cluster.node(follower).status().is_disk_stalled);
 }
 
 #[test]
@@ -96,4 +97,20 @@ fn leader_of_three_stays_while_a_follower_is_down() {
     cluster.run(ELECTION_TICKS_MAX);
     cluster.node(leader).log().transfer_leader(others[0]);
     cluster.wait("the follower leads", |cluster| cluster.leader() == Some(others[0]));
+}
+
+#[test]
+fn deposed_leader_may_exit_once_it_does_not_withhold_the_witness() {
+    for is_leaving in [true, false] {
+        let (mut cluster, leader, follower) = two_nodes_and(VoterId::witness(1, 1), 1);
+        cluster.node(follower).disk_busy_until = cluster.now + 14;
+        cluster.node(leader).disk_busy_until = cluster.now + 28;
+        cluster.node(leader).log().set_leaving(is_leaving);
+        cluster.node(leader).log().transfer_leader(follower);
+        cluster.wait("the leader is deposed", |cluster| !cluster.node(leader).is_leader());
+        assert_eq!(cluster.node(leader).status().extra.is_withheld, !is_leaving);
+        cluster.wait("it may exit", |cluster| !cluster.node(leader).status().extra.is_withheld);
+        cluster.crash(leader);
+        assert_eq!(cluster.wait_for_leader(), follower);
+    }
 }

@@ -107,6 +107,7 @@ impl Node {
 
     fn drive_leader(&mut self, now: Now) {
         if self.agent.is_stopping() {
+            self.consensus.set_leaving(self.best_next_leader().is_some());
             self.transfer_leadership(now.boot);
         }
         if !self.state.is_formed() {

@@ -35,7 +35,9 @@ impl EventLoop {
                  asked to lead; check the network and the firewall for UDP"
             ),
             LeaderFault::DiskHangs { waited_ms } => {
-                tracing::warn!("the disk has not written for {waited_ms} ms: node {to} is asked to lead");
+                tracing::warn!(
+                    "the disk has not written for {waited_ms} ms: node {to} is asked to lead, if it can be elected"
+                );
             }
         }
         self.node.handle(now, Input::TransferLeadership { to });

@@ -7,6 +7,8 @@ use node::{Input, Now};
 
 /// How long a stopping service waits for a leader to record its release; there is none when all nodes stop at once.
 pub(crate) const LEADERLESS_TIMEOUT_MS: u64 = 1_000;
+/// How long it waits for the others to get a majority without it, which takes an election and several writes.
+const QUORUM_TIMEOUT_MS: u64 = 30_000;
 
 impl EventLoop {
     pub(crate) fn is_stopping(&self) -> bool {
@@ -29,6 +31,13 @@ impl EventLoop {
         }
     }
 
+    /// Returns whether this node's exit would cost the quorum, and enough voters are connected to keep it.
+    fn is_needed_by_connected_voters(&self) -> bool {
+        let voters = &self.node.status().voters;
+        let others = voters.nodes().filter(|it| it.node != self.host.node() && self.peers.is_connected(it.node));
+        self.node.is_needed_for_quorum() && 2 * others.count() >= voters.nodes().count()
+    }
+
     /// Exits the loop once the cluster has recorded the release, or cannot record it.
     pub(crate) fn advance_shutdown(&mut self, now: BootTime) {
         let Some(since) = self.loop_state.health.stopping_since else { return };
@@ -36,6 +45,9 @@ impl EventLoop {
         let finished = self.host.has_finished();
         if let Some(reason) = self.loop_state.health.cluster_exit.clone() {
             return self.await_peers_exit(reason, waited_ms, finished, STOP_TIMEOUT_MS);
+        }
+        if finished && waited_ms <= QUORUM_TIMEOUT_MS && self.is_needed_by_connected_voters() {
+            return;
         }
         let released = finished && !self.node.is_member() && !self.node.is_needed_for_quorum();
         let leaderless = finished && self.node.leader().is_none() && waited_ms > LEADERLESS_TIMEOUT_MS;

@@ -121,6 +121,7 @@ impl Publisher {
         let leadership = |status: &Status| (status.term, status.role, status.leader, status.extra.vote);
         let last = self.0.borrow();
         leadership(&last.status) == leadership(node.status())
+            && last.status.is_disk_stalled == node.status().is_disk_stalled
             && last.handing_over == node.is_handing_over()
             && last.is_current == node.is_current()
             && last.is_frozen == node.is_frozen()

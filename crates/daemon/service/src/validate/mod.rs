@@ -10,15 +10,15 @@ mod degraded;
 mod domains;
 mod fencing;
 mod hourly;
+mod leader;
 mod leftovers;
 mod machine;
 pub(crate) mod machine_needs;
 mod requirements;
-mod witness_vote;
 
 pub use hourly::watch;
+pub use leader::{LEADER_DISK_CHECK, WITNESS_VOTE_CHECK};
 pub use machine::Machine;
-pub use witness_vote::WITNESS_VOTE_CHECK;
 
 use crate::api_handle::ClientApi;
 use crate::finding::finding;
@@ -88,7 +88,7 @@ impl ClientApi {
         reply.findings.extend(planner::findings(&published.state, &losses));
         reply.findings.extend(fencing::of_cluster(&published.state));
         reply.findings.extend(degraded::findings(&published.state, wall_time()));
-        reply.findings.extend(witness_vote::of_cluster(self, &published).await);
+        reply.findings.extend(leader::of_cluster(self, &published).await);
         reply
     }
 
@@ -97,8 +97,8 @@ impl ClientApi {
         let machine = Machine::of(&self.settings, &published, &self.witnesses);
         let mut reply = machine.validate(request.only_facts).await;
         if request.only_facts {
-            // The result of the other checks is cached, and this one changes within seconds.
-            reply.findings.extend(witness_vote::of_this_node(&published, self.me()));
+            // The result of the other checks is cached, and these change within seconds.
+            reply.findings.extend(leader::of_this_node(&published, self.me()));
         } else {
             let (missing, incompatible) = tokio::join!(
                 requirements::findings(&published.state, self.me()),

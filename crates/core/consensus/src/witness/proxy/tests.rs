@@ -20,7 +20,7 @@ fn follower(tick: u64, leader_silent_ticks: usize) -> RaftView {
         caught_up: 1,
         leader_silent_ticks,
         is_being_demoted: false,
-        has_unwritten_transfer: false,
+        yields_to_successor: false,
     }
 }
 

@@ -51,7 +51,8 @@ pub(crate) fn is_needed_for_quorum(me: VoterId, nodes: &Electorate, status: &Sta
     let has_other_voter = voters.nodes().any(|voter| voter != me && is_up(&voter));
     let is_even = voters.voters.contains(&me) && voters.nodes().count().is_multiple_of(2);
     let has_extra = voters.voters.iter().any(|voter| voter.is_extra() && voter.second_of() != Some(me));
-    nodes.is_dynamic && has_other_voter && is_even && (!has_extra || status.role == Role::Leader)
+    let awaits_extra = nodes.is_dynamic && is_even && (!has_extra || status.role == Role::Leader);
+    has_other_voter && (awaits_extra || status.extra.is_withheld)
 }
 
 /// Returns the next step for the extra voter. `leaving` is the node that loses its vote afterwards.

@@ -66,6 +66,7 @@ impl Fixture {
                     is_unreachable,
                     has_responded: !is_unreachable,
                     vote: extra_vote,
+                    is_withheld: false,
                 },
                 progress: all.into_iter().map(|node| (node, 1)).collect(),
                 ..Status::default()
@@ -255,4 +256,14 @@ fn node_stays_until_the_rest_has_a_majority() {
     assert!(!is_needed(&[one, two, three], 1, &[2]));
     assert!(!is_needed(&[one, two, VoterId::second(two)], 1, &[1, 2, 3]), "all stop");
     assert!(!is_needed(&[one], 1, &[2]), "it has no vote");
+}
+
+#[test]
+fn deposed_leader_stays_while_it_holds_the_witness() {
+    let mut status = Status::default();
+    status.voters.voters = vec![voter(1), voter(2), VoterId::witness(1, 1)];
+    assert!(!is_needed_for_quorum(voter(2), &electorate(2, &[2], true), &status));
+    status.extra.is_withheld = true;
+    assert!(is_needed_for_quorum(voter(2), &electorate(2, &[2], true), &status));
+    assert!(!is_needed_for_quorum(voter(2), &electorate(2, &[1, 2], true), &status), "all stop");
 }

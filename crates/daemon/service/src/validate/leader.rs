@@ -1,5 +1,4 @@
-//! Reports a leader that still holds the witness's vote after the other nodes have returned (witness 4). No other node
-//! could get that vote, so the cluster would not survive the leader's loss, although the count of votes says so.
+//! Reports what only the leader knows: that it holds the witness's vote, or that its disk hangs (witness 4, 9).
 
 use crate::api_handle::ClientApi;
 use crate::finding::finding;
@@ -13,6 +12,7 @@ use tokio::time::timeout;
 
 /// Name of the validation check. The node of its finding holds the vote.
 pub const WITNESS_VOTE_CHECK: &str = "witness vote";
+pub const LEADER_DISK_CHECK: &str = "leader disk";
 
 /// Together with the wait for cached findings, this has to fit in the time that `quorate status` allows.
 const LEADER_TIMEOUT: Duration = Duration::from_millis(600);
@@ -23,22 +23,39 @@ fn is_needed_after_a_loss(published: &PublishedState) -> bool {
     published.votes().any(|node| node.is_none()) && up.count() == published.votes().count() / 2 + 1
 }
 
-pub(super) fn of_this_node(published: &PublishedState, me: NodeId) -> Option<Finding> {
+pub(super) fn of_this_node(published: &PublishedState, me: NodeId) -> Vec<Finding> {
+    held_vote(published, me).into_iter().chain(stalled_disk(published, me)).collect()
+}
+
+/// No health fault can say this, because it would have to be written.
+fn stalled_disk(published: &PublishedState, me: NodeId) -> Option<Finding> {
+    let text = "it leads, but its disk hangs, so nothing can change or fail over";
+    (published.status.is_disk_stalled && published.is_led_by(me))
+        .then(|| finding(Severity::Error, &node_name(&published.state, me), LEADER_DISK_CHECK, text, "iostat -x 1"))
+}
+
+/// No other node could get a held vote, so the cluster would not survive the leader's loss, although the count of votes
+/// says so.
+fn held_vote(published: &PublishedState, me: NodeId) -> Option<Finding> {
     let text = "it has not returned the witness's vote yet, so its loss would stop the cluster";
     (published.status.extra.vote != ExtraVote::None && is_needed_after_a_loss(published))
         .then(|| finding(Severity::Warning, &node_name(&published.state, me), WITNESS_VOTE_CHECK, text, "quorate wait"))
 }
 
 /// Asks the leader instead of the witness, which may be slow or charge for each request.
-pub(super) async fn of_cluster(api: &ClientApi, published: &PublishedState) -> Option<Finding> {
-    let leader = published.status.leader.filter(|_| is_needed_after_a_loss(published))?.node;
+pub(super) async fn of_cluster(api: &ClientApi, published: &PublishedState) -> Vec<Finding> {
+    let Some(leader) = published.status.leader.map(|leader| leader.node) else { return Vec::new() };
     if leader == api.me() {
         return of_this_node(published, leader);
     }
     let request = ValidateRequest { alone: true, only_facts: true, recent: false };
     let Ok(Ok(reply)) = timeout(LEADER_TIMEOUT, api.router.forwarder.validate(leader, request)).await else {
-        let text = "the leader has not said whether it holds the witness's vote";
-        return Some(finding(Severity::Warning, "", "validation", text, "quorate validate"));
+        let text = "the leader has not reported on its disk and its votes";
+        return vec![finding(Severity::Warning, "", "validation", text, "quorate validate")];
     };
-    reply.findings.into_iter().find(|finding| finding.check == WITNESS_VOTE_CHECK)
+    reply
+        .findings
+        .into_iter()
+        .filter(|it| [WITNESS_VOTE_CHECK, LEADER_DISK_CHECK].contains(&it.check.as_str()))
+        .collect()
 }
