@@ -225,8 +225,11 @@ async fn drain(session: &Session<'_>, node: String, options: DrainOptions) -> Re
     if session.global.no_wait {
         return Ok(Outcome::done(reply, format!("Paused {node} and started draining it")));
     }
-    let view = NodeView::from(wait::drained(session, &node).await?);
+    wait::drained(session, &node).await?;
     wait::running_again(session, running).await?;
+    // The node may have been resumed while its groups were starting.
+    let quiet = Session { client: session.client.clone(), output: &session.output.muted(), global: session.global };
+    let view = NodeView::from(wait::drained(&quiet, &node).await?);
     // A group that is broken on every node must not block the maintenance of this one.
     for group in others.iter().filter(|group| group.state() != GroupState::Offline) {
         let show = shell::quorate(&["group", "show", &group.name]);

@@ -114,11 +114,16 @@ fn drain_warns_about_group_that_is_still_starting() {
 
 #[test]
 fn drain_fails_if_the_node_is_resumed_meanwhile() {
+    resume_during("offline", 1);
+    resume_during("online", 2);
+}
+
+fn resume_during(step: &str, drain_status: u32) {
     let dir = tempfile::tempdir().unwrap();
     let services = bootstrap(dir.path(), 2);
     let terminal = Terminal::new(dir.path(), &services);
-    let script = dir.path().join("stops-slowly");
-    lab::write_script(&script, "#!/bin/sh\nwhile [ $1 = offline -a -e $0.busy ]; do sleep 0.1; done\n");
+    let script = dir.path().join("slow");
+    lab::write_script(&script, &format!("#!/bin/sh\nwhile [ $1 = {step} -a -e $0.busy ]; do sleep 0.1; done\n"));
     terminal.run_ok("quorate group create Slow");
     terminal.run_ok("quorate resource create slow --group Slow --type 'Generic Script'");
     terminal.run_ok(&format!("quorate resource set slow ScriptFilepath={}", script.display()));
@@ -127,12 +132,12 @@ fn drain_fails_if_the_node_is_resumed_meanwhile() {
     let drained = std::thread::scope(|scope| {
         let drain = scope.spawn(|| terminal.run("quorate node drain n1"));
         wait_until("the drain has begun", DEADLINE, || {
-            (services.try_json(1, &["node", "show", "n1"])?["state"] == "Paused").then_some(())
+            (services.try_json(1, &["node", "show", "n1"])?["drain_status"] == drain_status).then_some(())
         });
         terminal.run_ok("quorate node resume n1");
+        std::fs::remove_file(script.with_extension("busy")).unwrap();
         drain.join().unwrap()
     });
-    std::fs::remove_file(script.with_extension("busy")).unwrap();
     assert!(!drained.status.success() && stderr(&drained).contains("was resumed"), "{}", stderr(&drained));
 }
 
