@@ -78,7 +78,13 @@ await_boot() {
     [[ $(on "$1" systemctl is-system-running --wait || true) =~ ^(running|degraded)$ ]]
 }
 
-save_journal() { try_on 30 "$1" journalctl --no-pager --output short-precise >"$logs/$1.journal" 2>&1 || true; }
+# A guest that has shut down is booted again, because only its journal explains a bad shutdown.
+save_journal() {
+    (
+        if is_shut_down "$1"; then power_off "$1" && power_on "$1" && await_boot "$1"; fi
+        try_on 30 "$1" journalctl --no-pager --output short-precise
+    ) >"$logs/$1.journal" 2>&1 || true
+}
 
 # start_guest NODE [QEMU-OPTION...]: guests get a higher priority, because their clocks run on while they wait for the
 # host's CPU. A starved guest spends its share on timers and heartbeats, and gets nothing else done.
