@@ -35,7 +35,17 @@ impl EventLoop {
     fn is_needed_by_connected_voters(&self) -> bool {
         let voters = &self.node.status().voters;
         let others = voters.nodes().filter(|it| it.node != self.host.node() && self.peers.is_connected(it.node));
-        self.node.is_needed_for_quorum() && 2 * others.count() >= voters.nodes().count()
+        (self.node.is_needed_for_quorum() || self.awaits_late_stop())
+            && 2 * (others.count() + 1) > voters.nodes().count()
+    }
+
+    /// Returns whether another node still stops its groups, and the nodes that stay are no majority for it. The drain
+    /// waits for that too, but only for stops that were announced before it ended.
+    fn awaits_late_stop(&self) -> bool {
+        let state = self.node.state();
+        let mut others = state.config().nodes.keys().copied().filter(|node| *node != self.host.node());
+        2 * state.staying_nodes().count() <= state.config().nodes.len()
+            && others.any(|node| state.is_about_to_stop(node) && state.needs_time_to_stop(node))
     }
 
     /// Exits the loop once the cluster has recorded the release, or cannot record it.
