@@ -4,8 +4,9 @@
 #[allow(dead_code, reason = "the places are tried elsewhere")]
 #[path = "../../../daemon/witness/tests/places/kinds.rs"]
 mod kinds;
-use crate::support::{DEADLINE, Services, bootstrap, bootstrap_with_short_lease, wait_until};
+use crate::support::{DEADLINE, Services, bootstrap, bootstrap_with_short_lease, kill, wait_until};
 use lab::quorate::witness_is_free;
+use rustix::process::Signal;
 use serde_json::Value as Json;
 use std::path::Path;
 use std::process::Output;
@@ -55,6 +56,34 @@ fn witness_lets_either_node_fail_in_turn() {
         services.json(lost, &["wait"]);
         wait_until("the witness's vote is free", DEADLINE, || witness_is_free(share.path()).then_some(()));
     }
+}
+
+#[test]
+fn node_that_announces_its_stop_late_keeps_quorum() {
+    let (dir, share) = (tempfile::tempdir().unwrap(), tempfile::tempdir().unwrap());
+    let mut services = bootstrap(dir.path(), 2);
+    set_up_witness(share.path(), &services);
+    services.json(1, &["group", "offline", GROUP]);
+    let script = dir.path().join("stops-slowly");
+    lab::write_script(&script, "#!/bin/sh\nwhile [ $1 = offline -a -e $0 ]; do touch $0.stopping; sleep 0.1; done\n");
+    let path = format!("ScriptFilepath={}", script.display());
+    services.json(1, &["group", "create", "Slow"]);
+    services.json(1, &["resource", "create", "slow", "--group", "Slow", "--type", "Generic Script", &path]);
+    let late = services.json(1, &["group", "online", "Slow"])["owner_id"].as_u64().unwrap() as u32;
+    let early = 3 - late;
+    services.json(1, &["cluster", "transfer-leader", &format!("n{early}")]);
+
+    let pid = services.node(late).pid();
+    kill(pid, Signal::STOP);
+    kill(pid, Signal::TERM);
+    kill(services.node(early).pid(), Signal::TERM);
+    wait_until("the first drain ends", DEADLINE, || services.log(early).contains("stopping: taking").then_some(()));
+    kill(pid, Signal::CONT);
+    wait_until("the resource stops", DEADLINE, || script.with_extension("stopping").exists().then_some(()));
+    wait_until("the late node leads", DEADLINE, || {
+        (services.try_json(late, &["node", "status"])?["leader"] == format!("n{late}")).then_some(())
+    });
+    services.json(late, &["db", "set", "Kept", "Quorum", "1"]);
 }
 
 #[test]
