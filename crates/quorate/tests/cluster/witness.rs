@@ -4,7 +4,7 @@
 #[allow(dead_code, reason = "the places are tried elsewhere")]
 #[path = "../../../daemon/witness/tests/places/kinds.rs"]
 mod kinds;
-use crate::support::{DEADLINE, Services, bootstrap, bootstrap_with_short_lease, kill, wait_until};
+use crate::support::{DEADLINE, Services, bootstrap, bootstrap_with_short_lease, kill, quorate, wait_until};
 use lab::quorate::witness_is_free;
 use rustix::process::Signal;
 use serde_json::Value as Json;
@@ -76,14 +76,19 @@ fn node_that_announces_its_stop_late_keeps_quorum() {
     let pid = services.node(late).pid();
     kill(pid, Signal::STOP);
     kill(pid, Signal::TERM);
-    kill(services.node(early).pid(), Signal::TERM);
-    wait_until("the first drain ends", DEADLINE, || services.log(early).contains("stopping: taking").then_some(()));
-    kill(pid, Signal::CONT);
-    wait_until("the resource stops", DEADLINE, || script.with_extension("stopping").exists().then_some(()));
-    wait_until("the late node leads", DEADLINE, || {
-        (services.try_json(late, &["node", "status"])?["leader"] == format!("n{late}")).then_some(())
+    let (log, socket) = (services.files(early).join("service.log"), services.socket(late));
+    let first = services.node(early);
+    std::thread::scope(|scope| {
+        scope.spawn(|| first.stop());
+        wait_until("the first drain ends", DEADLINE, || {
+            std::fs::read_to_string(&log).ok()?.contains("stopping: taking").then_some(())
+        });
+        kill(pid, Signal::CONT);
+        wait_until("the resource stops", DEADLINE, || script.with_extension("stopping").exists().then_some(()));
+        let write = quorate().arg("--cluster").arg(socket).args(["db", "set", "Kept", "Quorum", "1"]).output().unwrap();
+        std::fs::remove_file(&script).unwrap();
+        assert!(write.status.success(), "{write:?}");
     });
-    services.json(late, &["db", "set", "Kept", "Quorum", "1"]);
 }
 
 #[test]
