@@ -31,12 +31,10 @@ impl EventLoop {
         }
     }
 
-    /// Returns whether this node's exit would cost the quorum, and enough voters are connected to keep it.
-    fn is_needed_by_connected_voters(&self) -> bool {
+    fn is_connected_to_majority(&self) -> bool {
         let voters = &self.node.status().voters;
-        let others = voters.nodes().filter(|it| it.node != self.host.node() && self.peers.is_connected(it.node));
-        (self.node.is_needed_for_quorum() || self.awaits_late_stop())
-            && 2 * (others.count() + 1) > voters.nodes().count()
+        let connected = voters.nodes().filter(|it| it.node == self.host.node() || self.peers.is_connected(it.node));
+        2 * connected.count() > voters.nodes().count()
     }
 
     /// Returns whether another node still stops its groups, and the nodes that stay are no majority for it. The drain
@@ -56,10 +54,11 @@ impl EventLoop {
         if let Some(reason) = self.loop_state.health.cluster_exit.clone() {
             return self.await_peers_exit(reason, waited_ms, finished, STOP_TIMEOUT_MS);
         }
-        if finished && waited_ms <= QUORUM_TIMEOUT_MS && self.is_needed_by_connected_voters() {
+        let is_needed = finished && (self.node.is_needed_for_quorum() || self.awaits_late_stop());
+        if is_needed && waited_ms <= QUORUM_TIMEOUT_MS && self.is_connected_to_majority() {
             return;
         }
-        let released = finished && !self.node.is_member() && !self.node.is_needed_for_quorum();
+        let released = finished && !self.node.is_member() && !is_needed;
         let leaderless = finished && self.node.leader().is_none() && waited_ms > LEADERLESS_TIMEOUT_MS;
         let timed_out = waited_ms > STOP_TIMEOUT_MS;
         if timed_out && !finished {
