@@ -76,12 +76,12 @@ fn node_that_announces_its_stop_late_keeps_quorum() {
     let pid = services.node(late).pid();
     kill(pid, Signal::STOP);
     kill(pid, Signal::TERM);
-    let (log, socket) = (services.files(early).join("service.log"), services.socket(late));
+    let (early_socket, socket) = (services.socket(early), services.socket(late));
     let first = services.node(early);
     std::thread::scope(|scope| {
         scope.spawn(|| first.stop());
-        wait_until("the first drain ends", DEADLINE, || {
-            std::fs::read_to_string(&log).ok()?.contains("stopping: taking").then_some(())
+        wait_until("the first node has left", DEADLINE, || {
+            (!lab::services::is_member(quorate().get_program().as_ref(), &early_socket)).then_some(())
         });
         kill(pid, Signal::CONT);
         wait_until("the resource stops", DEADLINE, || script.with_extension("stopping").exists().then_some(()));
