@@ -10,6 +10,7 @@ use rustix::process::Signal;
 use serde_json::Value as Json;
 use std::path::Path;
 use std::process::Output;
+use std::time::{Duration, Instant};
 
 const GROUP: &str = "Sleeper";
 
@@ -60,6 +61,16 @@ fn witness_lets_either_node_fail_in_turn() {
 
 #[test]
 fn node_that_announces_its_stop_late_keeps_quorum() {
+    assert_quorum_during_late_stop(Duration::ZERO);
+}
+
+#[test]
+#[ignore = "slow: ./check full ignored"]
+fn late_stop_of_a_slow_application_keeps_quorum() {
+    assert_quorum_during_late_stop(Duration::from_secs(35));
+}
+
+fn assert_quorum_during_late_stop(stop_time: Duration) {
     let (dir, share) = (tempfile::tempdir().unwrap(), tempfile::tempdir().unwrap());
     let mut services = bootstrap(dir.path(), 2);
     set_up_witness(share.path(), &services);
@@ -85,7 +96,11 @@ fn node_that_announces_its_stop_late_keeps_quorum() {
         });
         kill(pid, Signal::CONT);
         wait_until("the resource stops", DEADLINE, || script.with_extension("stopping").exists().then_some(()));
-        let write = quorate().arg("--cluster").arg(socket).args(["db", "set", "Kept", "Quorum", "1"]).output().unwrap();
+        let end = Instant::now() + stop_time;
+        let write = wait_until("the stop has taken its time", DEADLINE, || {
+            let write = quorate().arg("--cluster").arg(&socket).args(["db", "set", "Kept", "Quorum", "1"]).output();
+            write.ok().filter(|write| !write.status.success() || Instant::now() >= end)
+        });
         std::fs::remove_file(&script).unwrap();
         assert!(write.status.success(), "{write:?}");
     });

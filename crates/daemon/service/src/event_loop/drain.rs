@@ -22,13 +22,19 @@ const MS_PER_MINUTE: u64 = 60_000;
 /// Interval for extending systemd's stop timeout, so that the administrator's ShutdownTimeoutInMinutes applies instead.
 const EXTEND_INTERVAL_MS: u64 = crate::system::systemd_notify::TIMEOUT_EXTENSION_MS as u64 / 4;
 
-/// State of the drain that precedes a stop.
+/// State of the drain that precedes a stop. Its time limit applies until the service exits.
 pub(crate) struct ShutdownDrain {
     started_at: BootTime,
     sent_at: Option<BootTime>,
     leader_seen_at: BootTime,
     /// Time at which systemd's stop timeout was last extended.
     extended_at: Option<BootTime>,
+}
+
+impl ShutdownDrain {
+    pub(super) fn has_expired(&self, state: &State, now: BootTime) -> bool {
+        now > self.started_at.plus_ms(u64::from(state.config().cluster.shutdown_timeout_min) * MS_PER_MINUTE)
+    }
 }
 
 impl EventLoop {
@@ -41,6 +47,7 @@ impl EventLoop {
         let should_drain =
             self.node.is_member() && (state.supports(Feature::OrderedShutdown) || state.drains_before_stop(me));
         if request == StopRequest::Immediate || !first || !should_drain {
+            self.loop_state.health.drain = None;
             return self.start_shutdown(now);
         }
         tracing::info!(
@@ -67,10 +74,12 @@ impl EventLoop {
             drain.extended_at = Some(now.boot);
             crate::system::systemd_notify::extend_timeout();
         }
+        if self.loop_state.health.stopping_since.is_some() {
+            return;
+        }
         let since_ms = |at: BootTime| now.boot.since_ns(at) / 1_000_000;
         let (waited_ms, leaderless_ms) = (since_ms(drain.started_at), since_ms(drain.leader_seen_at));
         let is_announced = state.is_about_to_stop(me);
-        let limit_ms = u64::from(state.config().cluster.shutdown_timeout_min) * MS_PER_MINUTE;
         let drained = state.is_ready_to_stop(me) && (waited_ms > SIMULTANEOUS_MS || !leaves_busy_minority(state));
         // This may be a pause or a slow election. Otherwise the incarnation ends after FreezeTimeout.
         let sits_out_pause = || {
@@ -78,7 +87,7 @@ impl EventLoop {
                 && has_stops_to_finish(state, me)
         };
         let has_no_quorum = leaderless_ms > LEADERLESS_TIMEOUT_MS && !sits_out_pause();
-        let timed_out = waited_ms > limit_ms || (!is_announced && waited_ms > ANNOUNCE_TIMEOUT_MS);
+        let timed_out = drain.has_expired(state, now.boot) || (!is_announced && waited_ms > ANNOUNCE_TIMEOUT_MS);
         if drained || timed_out || has_no_quorum || !self.node.is_member() || self.host.has_finished() {
             if timed_out {
                 tracing::warn!("not every group could be moved or stopped in {waited_ms} ms; the service stops now");

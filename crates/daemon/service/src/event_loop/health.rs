@@ -14,6 +14,7 @@ use std::collections::VecDeque;
 /// Health and shutdown state of this service. Starts empty.
 #[derive(Default)]
 pub struct HealthState {
+    /// Start of the timeouts in `shutdown`.
     pub(crate) stopping_since: Option<BootTime>,
     pub(crate) was_asked_to_stop: bool,
     pub(crate) drain: Option<ShutdownDrain>,

@@ -21,7 +21,6 @@ impl EventLoop {
     }
 
     pub(crate) fn start_shutdown(&mut self, now: Now) {
-        self.loop_state.health.drain = None;
         if !self.is_stopping() {
             tracing::info!("stopping: taking the resources on this node offline");
             crate::system::systemd_notify::stopping();
@@ -37,13 +36,11 @@ impl EventLoop {
         2 * connected.count() > voters.nodes().count()
     }
 
-    /// Returns whether another node still stops its groups, and the nodes that stay are no majority for it. The drain
-    /// waits for that too, but only for stops that were announced before it ended.
-    fn awaits_late_stop(&self) -> bool {
+    /// Returns whether to stay for a node that announced its stop only after this node's drain had ended.
+    fn awaits_late_stop(&self, now: BootTime) -> bool {
         let state = self.node.state();
-        let mut others = state.config().nodes.keys().copied().filter(|node| *node != self.host.node());
-        2 * state.staying_nodes().count() <= state.config().nodes.len()
-            && others.any(|node| state.is_about_to_stop(node) && state.needs_time_to_stop(node))
+        self.loop_state.health.drain.as_ref().is_some_and(|drain| !drain.has_expired(state, now))
+            && state.is_needed_by_stopping_node(self.host.node())
     }
 
     /// Exits the loop once the cluster has recorded the release, or cannot record it.
@@ -54,7 +51,13 @@ impl EventLoop {
         if let Some(reason) = self.loop_state.health.cluster_exit.clone() {
             return self.await_peers_exit(reason, waited_ms, finished, STOP_TIMEOUT_MS);
         }
-        let is_needed = finished && (self.node.is_needed_for_quorum() || self.awaits_late_stop());
+        let awaits_late_stop = finished && self.awaits_late_stop(now);
+        if awaits_late_stop && self.node.leader().is_some() && self.is_connected_to_majority() {
+            // The timeouts below are for a cluster that makes no progress, not for a slow application.
+            self.loop_state.health.stopping_since = Some(now);
+            return;
+        }
+        let is_needed = awaits_late_stop || (finished && self.node.is_needed_for_quorum());
         if is_needed && waited_ms <= QUORUM_TIMEOUT_MS && self.is_connected_to_majority() {
             return;
         }

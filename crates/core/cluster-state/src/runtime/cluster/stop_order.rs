@@ -59,9 +59,19 @@ impl State {
         if !self.supports(Feature::OrderedShutdown) {
             return self.is_shut_down(node) || self.is_about_to_stop(node) && self.draining(node).is_none();
         }
-        let is_done = |node: NodeId| self.is_going_offline(node) && !self.has_groups_to_stop(node);
-        let mut stopping = self.runtime.nodes.keys().copied().filter(|other| self.is_about_to_stop(*other));
-        is_done(node) && (2 * self.staying_nodes().count() > self.runtime.nodes.len() || stopping.all(is_done))
+        self.has_gone_offline(node) && !self.is_needed_by_stopping_node(node)
+    }
+
+    /// Returns whether another node is still stopping its groups, and the nodes that stay are no majority for it.
+    pub fn is_needed_by_stopping_node(&self, node: NodeId) -> bool {
+        let mut others = self.runtime.nodes.keys().copied().filter(|other| *other != node);
+        self.supports(Feature::OrderedShutdown)
+            && 2 * self.staying_nodes().count() <= self.runtime.nodes.len()
+            && others.any(|other| self.is_about_to_stop(other) && !self.has_gone_offline(other))
+    }
+
+    fn has_gone_offline(&self, node: NodeId) -> bool {
+        self.is_going_offline(node) && !self.has_groups_to_stop(node)
     }
 
     /// Returns the members that have announced no stop.
