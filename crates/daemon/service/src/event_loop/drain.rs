@@ -14,6 +14,8 @@ use node::{Input, Node, Now};
 const RESEND_INTERVAL_MS: u64 = 200;
 /// If the state does not reflect `Stopping` by then, there is no majority that could move the groups.
 const ANNOUNCE_TIMEOUT_MS: u64 = 10_000;
+/// A longer gap between two turns of the event loop means that this machine stalled, which says nothing about the others.
+const STALL_MS: u64 = 1_000;
 /// Time for dynamic quorum to take the vote of a node that has just stopped.
 const VOTE_CHANGE_TIMEOUT_MS: u64 = 7_000;
 /// How long to wait without a leader, in whose absence nothing is moved.
@@ -25,6 +27,9 @@ const EXTEND_INTERVAL_MS: u64 = crate::system::systemd_notify::TIMEOUT_EXTENSION
 /// State of the drain that precedes a stop. Its time limit applies until the service exits.
 pub(crate) struct ShutdownDrain {
     started_at: BootTime,
+    polled_at: BootTime,
+    /// Start of the drain, or end of the last stall.
+    running_since: BootTime,
     sent_at: Option<BootTime>,
     leader_seen_at: BootTime,
     /// Time at which systemd's stop timeout was last extended.
@@ -32,6 +37,31 @@ pub(crate) struct ShutdownDrain {
 }
 
 impl ShutdownDrain {
+    fn new(now: BootTime) -> Self {
+        ShutdownDrain {
+            started_at: now,
+            polled_at: now,
+            running_since: now,
+            sent_at: None,
+            leader_seen_at: now,
+            extended_at: None,
+        }
+    }
+
+    fn poll(&mut self, now: BootTime, has_leader: bool) {
+        if now > self.polled_at.plus_ms(STALL_MS) {
+            self.running_since = now;
+        }
+        if has_leader {
+            self.leader_seen_at = now;
+        }
+        self.polled_at = now;
+    }
+
+    fn is_announcement_overdue(&self) -> bool {
+        self.polled_at > self.running_since.plus_ms(ANNOUNCE_TIMEOUT_MS)
+    }
+
     pub(super) fn has_expired(&self, state: &State, now: BootTime) -> bool {
         now > self.started_at.plus_ms(u64::from(state.config().cluster.shutdown_timeout_min) * MS_PER_MINUTE)
     }
@@ -57,8 +87,7 @@ impl EventLoop {
     }
 
     pub(super) fn start_drain(&mut self, now: Now) {
-        let drain = ShutdownDrain { started_at: now.boot, sent_at: None, leader_seen_at: now.boot, extended_at: None };
-        self.loop_state.health.drain.get_or_insert(drain);
+        self.loop_state.health.drain.get_or_insert(ShutdownDrain::new(now.boot));
         self.advance_drain(now);
     }
 
@@ -67,9 +96,7 @@ impl EventLoop {
     pub(crate) fn advance_drain(&mut self, now: Now) {
         let Some(drain) = &mut self.loop_state.health.drain else { return };
         let (state, me) = (self.node.state(), self.host.node());
-        if self.node.leader().is_some() {
-            drain.leader_seen_at = now.boot;
-        }
+        drain.poll(now.boot, self.node.leader().is_some());
         if drain.extended_at.is_none_or(|extended_at| now.boot >= extended_at.plus_ms(EXTEND_INTERVAL_MS)) {
             drain.extended_at = Some(now.boot);
             crate::system::systemd_notify::extend_timeout();
@@ -87,7 +114,7 @@ impl EventLoop {
                 && has_stops_to_finish(state, me)
         };
         let has_no_quorum = leaderless_ms > LEADERLESS_TIMEOUT_MS && !sits_out_pause();
-        let timed_out = drain.has_expired(state, now.boot) || (!is_announced && waited_ms > ANNOUNCE_TIMEOUT_MS);
+        let timed_out = drain.has_expired(state, now.boot) || (!is_announced && drain.is_announcement_overdue());
         if drained || timed_out || has_no_quorum || !self.node.is_member() || self.host.has_finished() {
             if timed_out {
                 tracing::warn!("not every group could be moved or stopped in {waited_ms} ms; the service stops now");
@@ -138,4 +165,19 @@ fn awaits_vote_change(node: &Node) -> bool {
         && 2 * (up - 1) <= all
         && state.electorate().is_dynamic
         && state.staying_nodes().any(|node| state.needs_time_to_stop(node))
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn own_stall_does_not_count_against_the_announcement() {
+        let start = crate::system::clock::boot_time();
+        let (mut drain, resumed) = (ShutdownDrain::new(start), start.plus_ms(2 * ANNOUNCE_TIMEOUT_MS));
+        for ms in (0..2 * ANNOUNCE_TIMEOUT_MS).step_by(100) {
+            drain.poll(resumed.plus_ms(ms), true);
+            assert_eq!(drain.is_announcement_overdue(), ms > ANNOUNCE_TIMEOUT_MS, "{ms} ms");
+        }
+    }
 }
