@@ -3,6 +3,7 @@
 use crate::api_handle::ClientApi;
 use crate::peers::new_request_id;
 use crate::power_fencing;
+use crate::validate::LEADER_DISK_CHECK;
 use cluster_state::command::{ClusterCommand, Command};
 use model::health::HealthFault;
 use proto::client::{Finding, Severity, ValidateRequest};
@@ -29,7 +30,8 @@ pub async fn watch(api: ClientApi) {
 
 /// Returns the commands that bring this provider's health faults in line with the findings.
 fn changes(found: &[Finding], known: &[HealthFault]) -> Vec<ClusterCommand> {
-    let serious = found.iter().filter(|finding| finding.severity() == Severity::Error);
+    // A fault about the leader's disk could be written only once it no longer applies.
+    let serious = found.iter().filter(|it| it.severity() == Severity::Error && it.check != LEADER_DISK_CHECK);
     let faults: Vec<HealthFault> = serious.map(fault).collect();
     let own = known.iter().filter(|fault| fault.provider == PROVIDER);
     // The warning of a power agent is a timeout, which does not show that it works again. An answer to `status` has to
@@ -62,6 +64,7 @@ mod tests {
         let found = [
             finding(Severity::Error, "n1", "disk space", "3 MB are free", "df -h"),
             finding(Severity::Warning, "n1", "memory", "it may be swapped out", ""),
+            finding(Severity::Error, "n1", LEADER_DISK_CHECK, "its disk hangs", ""),
         ];
         let first = changes(&found, &[]);
         let [ClusterCommand::AddHealthFault(fault)] = first.as_slice() else { panic!("{first:?}") };
