@@ -128,7 +128,8 @@ fn failover_ends_the_wait_for_a_hung_archive() {
     let first = it.healthy();
     it.sh(&first, &format!("quorate --no-wait node drain {first}"));
     it.eventually(&first, "quorate replica list | grep 'waits for the archive'");
-    it.sh(&first, &format!("! quorate replica list | grep '{first} .*starting'"));
+    let row = it.sh(&first, &format!("quorate replica list | awk '$2 == \"{first}\"'"));
+    assert!(row.contains(&first) && !row.contains("starting"), "{row}");
     it.db.lab.power_off(&it.sh(&first, "quorate replica list | awk '$3 == \"Primary\" { print $2 }'"));
     it.eventually(&first, "quorate resource log DB-replica | grep 'a failover may wait'");
 }

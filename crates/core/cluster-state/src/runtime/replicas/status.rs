@@ -1,7 +1,7 @@
 //! The state of each replica, for `status`, `explain` and the metrics.
 
 use crate::state::State;
-use model::{NodeId, ResourceId};
+use model::{NodeId, ResourceId, ResourceState};
 use replication::Record;
 use replication::streaming::{self, Status};
 use std::collections::BTreeSet;
@@ -56,19 +56,25 @@ impl State {
                 ReplicaState { node, role, timeline: None, lag_bytes: None, score: None, activity, problem: None };
             match &*record {
                 Record::Promotable(record) => ReplicaState { score: record.attributes.score(node.0), ..state },
-                Record::Streaming(record) => self.with_streaming_details(record, state),
+                Record::Streaming(record) => self.with_streaming_details(record, copy, state),
             }
         };
         self.config.copies_of_resource(original).map(describe).collect()
     }
 
-    fn with_streaming_details(&self, record: &streaming::Record, state: ReplicaState) -> ReplicaState {
+    fn with_streaming_details(
+        &self,
+        record: &streaming::Record,
+        copy: ResourceId,
+        state: ReplicaState,
+    ) -> ReplicaState {
         let Some(replica) = record.replicas.get(&state.node.0) else { return state };
         if replica.attempt.is_none() {
             let problem = "the archive may lack some of its log until it runs again";
             return ReplicaState { problem: replica.has_unarchived_log.then(|| problem.into()), ..state };
         }
         let (lag_bytes, mut problem) = (record.lag_bytes(state.node.0), replica.report.problem.clone());
+        let is_stopping = self.resource(copy).state == ResourceState::OfflinePending;
         let (timeline, activity) = match (&replica.report.status, record.quorums.last()) {
             (Status::Primary(_), Some(quorum)) if (1..=quorum.standbys.len()).contains(&quorum.required) => (
                 Some(record.timeline),
@@ -86,6 +92,7 @@ impl State {
             (Status::Copying { percent }, _) => (None, format!("taking a base backup, {percent} %")),
             (Status::Empty, _) => (None, "no data".into()),
             (Status::Starting, _) if replica.report.details.is_restoring => (None, "restoring from the archive".into()),
+            (Status::Starting | Status::Demoted { .. }, _) if is_stopping => (None, "stopping".into()),
             (Status::Starting | Status::Demoted { .. }, _) => (None, "starting".into()),
         };
         let problems = problem.into_iter().chain(problems_of_record(record, state.node.0));

@@ -1,7 +1,6 @@
 //! Builds the views of replicas.
 
 use cluster_state::State;
-use model::{NodeId, ResourceId, ResourceState};
 use proto::client::{ReplicaView, ReplicaViews};
 
 pub fn all(state: &State) -> ReplicaViews {
@@ -14,18 +13,9 @@ pub fn all(state: &State) -> ReplicaViews {
             (view.role, view.activity, view.problem) =
                 (replica.role.name().into(), replica.activity, replica.problem.unwrap_or_default());
             (view.timeline, view.lag_bytes, view.score) = (replica.timeline, replica.lag_bytes, replica.score);
-            // A demoted primary reports "starting" until it is a standby, which one that stops never becomes.
-            if view.activity == "starting" && is_stopping(state, original, replica.node) {
-                view.activity = "stopping".into();
-            }
             replicas.push(view);
         }
     }
     replicas.sort_by(|a, b| a.resource.cmp(&b.resource));
     ReplicaViews { replicas }
-}
-
-fn is_stopping(state: &State, original: ResourceId, node: NodeId) -> bool {
-    let copy = state.config().copies_of_resource(original).find(|(owner, _)| *owner == node);
-    copy.and_then(|(_, copy)| state.resource_runtime(copy)).is_some_and(|it| it.state == ResourceState::OfflinePending)
 }
