@@ -257,18 +257,23 @@ pub(crate) async fn node_up(session: &Session<'_>, node: &str) -> Result<client:
     waited.map_err(|refusal| timed_out(refusal, "Node", node, "come up"))
 }
 
+// Values of NodeDrainStatus.
+const DRAIN_IN_PROGRESS: u32 = 1;
+const DRAIN_COMPLETED: u32 = 2;
+const DRAIN_FAILED: u32 = 3;
+
 /// Waits until the node's drain has finished. Fails with the drain's error code.
 pub(crate) async fn drained(session: &Session<'_>, node: &str) -> Result<client::NodeView, Failure> {
-    const IN_PROGRESS: u32 = 1;
     let progress = Progress::start(session, &format!("Draining {node}"));
     let until = |now: &client::NodeView| {
         progress.show(&format!("{}: {} groups left", now.name, now.groups.len()));
-        now.drain_status != IN_PROGRESS
+        now.drain_status != DRAIN_IN_PROGRESS
     };
     let waited = session.client.wait_for_node(node, until, session.global.timeout).await;
     progress.finish();
     let now = waited.map_err(|refusal| timed_out(refusal, "Node", node, "finish draining"))?;
-    let is_down_and_empty = now.state() == NodeState::Down && owns_only_copies(session, &now).await;
+    let is_down_and_empty =
+        now.drain_status != DRAIN_COMPLETED && now.state() == NodeState::Down && owns_only_copies(session, &now).await;
     drain_result(now, is_down_and_empty)
 }
 
@@ -284,11 +289,9 @@ async fn owns_only_copies(session: &Session<'_>, node: &client::NodeView) -> boo
 }
 
 fn drain_result(node: client::NodeView, is_down_and_empty: bool) -> Result<client::NodeView, Failure> {
-    const COMPLETED: u32 = 2;
-    const FAILED: u32 = 3;
     let code = match node.drain_status {
-        COMPLETED => return Ok(node),
-        FAILED => Win32Code(node.drain_error_code),
+        DRAIN_COMPLETED => return Ok(node),
+        DRAIN_FAILED => Win32Code(node.drain_error_code),
         // Below level 4, a node that stops loses its drain status.
         _ if is_down_and_empty => return Ok(node),
         _ if node.state() == NodeState::Down => Win32Code::ERROR_CLUSTER_NODE_DOWN,
