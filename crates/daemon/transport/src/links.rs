@@ -163,6 +163,12 @@ impl Links {
         peers.get(&node).is_some_and(Routes::is_up)
     }
 
+    /// Returns whether a peer refuses connections, as opposed to being slow. That does not prove that it has stopped.
+    pub fn refuses_connections(&self, node: NodeId) -> bool {
+        let peers = self.peers.read().unwrap_or_else(PoisonError::into_inner);
+        peers.get(&node).is_some_and(Routes::refuses_connections)
+    }
+
     /// Forwards a command to a peer. Returns [`Forwarded::Retry`] if the outcome is unknown: no link, no response
     /// within `timeout`, or a malformed response.
     pub async fn forward(&self, to: NodeId, request: &Request, command: &LogCommand, timeout: Duration) -> Forwarded {

@@ -126,6 +126,10 @@ impl Routes {
         self.reachability.up.load(Ordering::Relaxed) > 0
     }
 
+    pub(crate) fn refuses_connections(&self) -> bool {
+        !self.is_up() && self.routes.iter().any(|route| route.link.was_refused())
+    }
+
     /// Returns the unreachable addresses, if the peer is reachable at another one. A refusal does not count while the
     /// peer may be starting: the network works, and the peer has yet to listen there.
     pub(crate) fn unreachable_addresses(&self) -> impl Iterator<Item = &str> {

@@ -108,9 +108,10 @@ impl EventLoop {
         let (waited_ms, leaderless_ms) = (since_ms(drain.started_at), since_ms(drain.leader_seen_at));
         let is_announced = state.is_about_to_stop(me);
         let drained = state.is_ready_to_stop(me) && (waited_ms > SIMULTANEOUS_MS || !leaves_busy_minority(state));
+        let may_vote = |node| state.active_incarnation(node).is_some() && !self.peers.refuses_connections(node);
         // This may be a pause or a slow election. Otherwise the incarnation ends after FreezeTimeout.
         let sits_out_pause = || {
-            (is_announced || self.node.is_frozen() || members_have_majority(&self.node))
+            (is_announced || self.node.is_frozen() || have_majority(&self.node, may_vote))
                 && has_stops_to_finish(state, me)
         };
         let has_no_quorum = leaderless_ms > LEADERLESS_TIMEOUT_MS && !sits_out_pause();
@@ -140,14 +141,11 @@ fn leaves_busy_minority(state: &State) -> bool {
         && state.staying_nodes().any(|node| state.needs_time_to_stop(node))
 }
 
-/// Returns whether a leader can be expected, because too few voters are known to have left.
-fn members_have_majority(node: &Node) -> bool {
+/// Returns whether the selected nodes, together with the witness, have a majority of the votes.
+pub(super) fn have_majority(node: &Node, is_selected: impl Fn(NodeId) -> bool) -> bool {
     let voters = &node.status().voters.voters;
-    let is_present = |voter: &&VoterId| {
-        let holder = voter.second_of().unwrap_or(**voter);
-        voter.witness_place().is_some() || node.state().active_incarnation(holder.node).is_some()
-    };
-    2 * voters.iter().filter(is_present).count() > voters.len()
+    let counts = |it: &&VoterId| it.witness_place().is_some() || is_selected(it.second_of().unwrap_or(**it).node);
+    2 * voters.iter().filter(counts).count() > voters.len()
 }
 
 fn has_stops_to_finish(state: &State, me: NodeId) -> bool {

@@ -220,6 +220,10 @@ impl Peers {
         self.forwarder.is_connected(node)
     }
 
+    pub(crate) fn refuses_connections(&self, node: NodeId) -> bool {
+        self.forwarder.links.refuses_connections(node)
+    }
+
     /// Returns whether a connection to every other node has been attempted, successfully or not.
     pub fn have_dialed_all(&self) -> bool {
         self.forwarder.links.have_attempted_all()
