@@ -61,38 +61,46 @@ fn witness_lets_either_node_fail_in_turn() {
 
 #[test]
 fn node_that_announces_its_stop_late_keeps_quorum() {
-    assert_quorum_during_late_stop(Duration::ZERO);
+    assert_quorum_during_late_stop(2, Duration::ZERO);
+}
+
+#[test]
+fn late_stop_of_one_of_three_nodes_keeps_quorum() {
+    assert_quorum_during_late_stop(3, Duration::ZERO);
 }
 
 #[test]
 #[ignore = "slow: ./check full ignored"]
 fn late_stop_of_a_slow_application_keeps_quorum() {
-    assert_quorum_during_late_stop(Duration::from_secs(35));
+    assert_quorum_during_late_stop(2, Duration::from_secs(35));
 }
 
-fn assert_quorum_during_late_stop(stop_time: Duration) {
+fn assert_quorum_during_late_stop(nodes: u32, stop_time: Duration) {
     let (dir, share) = (tempfile::tempdir().unwrap(), tempfile::tempdir().unwrap());
-    let mut services = bootstrap(dir.path(), 2);
-    set_up_witness(share.path(), &services);
-    services.json(1, &["group", "offline", GROUP]);
+    let mut services = bootstrap(dir.path(), nodes);
+    if nodes == 2 {
+        set_up_witness(share.path(), &services);
+        services.json(1, &["group", "offline", GROUP]);
+    }
     let script = dir.path().join("stops-slowly");
     lab::write_script(&script, "#!/bin/sh\nwhile [ $1 = offline -a -e $0 ]; do touch $0.stopping; sleep 0.1; done\n");
     let path = format!("ScriptFilepath={}", script.display());
     services.json(1, &["group", "create", "Slow"]);
     services.json(1, &["resource", "create", "slow", "--group", "Slow", "--type", "Generic Script", &path]);
     let late = services.json(1, &["group", "online", "Slow"])["owner_id"].as_u64().unwrap() as u32;
-    let early = 3 - late;
-    services.json(1, &["cluster", "transfer-leader", &format!("n{early}")]);
+    let early: Vec<u32> = (1..=nodes).filter(|node| *node != late).collect();
+    services.json(1, &["cluster", "transfer-leader", &format!("n{}", early[0])]);
 
     let pid = services.node(late).pid();
     kill(pid, Signal::STOP);
     kill(pid, Signal::TERM);
-    let (early_socket, socket) = (services.socket(early), services.socket(late));
-    let first = services.node(early);
+    let socket = services.socket(late);
     std::thread::scope(|scope| {
-        scope.spawn(|| first.stop());
-        wait_until("the first node has left", DEADLINE, || {
-            (!lab::services::is_member(quorate().get_program().as_ref(), &early_socket)).then_some(())
+        for service in early.iter().map(|node| &services.nodes[*node as usize - 1]) {
+            scope.spawn(|| service.stop());
+        }
+        wait_until("a node stays for the late one", DEADLINE, || {
+            early.iter().find(|node| services.log(**node).contains("other nodes need its vote"))
         });
         kill(pid, Signal::CONT);
         wait_until("the resource stops", DEADLINE, || script.with_extension("stopping").exists().then_some(()));

@@ -26,7 +26,7 @@ const EXTEND_INTERVAL_MS: u64 = crate::system::systemd_notify::TIMEOUT_EXTENSION
 
 /// State of the drain that precedes a stop. Its time limit applies until the service exits.
 pub(crate) struct ShutdownDrain {
-    started_at: BootTime,
+    pub(super) started_at: BootTime,
     polled_at: BootTime,
     /// Start of the drain, or end of the last stall.
     running_since: BootTime,

@@ -43,6 +43,8 @@ pub(crate) struct LoggedStatus {
     pub(crate) member: bool,
     pub(crate) leader: Option<NodeId>,
     pub(crate) non_member_since: Option<BootTime>,
+    pub(crate) vote_needed_since: Option<BootTime>,
+    pub(crate) vote_needed: bool,
     pub(crate) behind: Vec<NodeId>,
 }
 

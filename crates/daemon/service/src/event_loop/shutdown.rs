@@ -1,7 +1,8 @@
 //! Graceful stop of the service: takes its resources offline and waits until the cluster has recorded the release.
 
+use crate::event_loop::drain::have_majority;
 use crate::event_loop::{EventLoop, ExitReason};
-use model::BootTime;
+use model::{BootTime, Feature, NodeId};
 use node::timing::STOP_TIMEOUT_MS;
 use node::{Input, Now};
 
@@ -9,6 +10,8 @@ use node::{Input, Now};
 pub(crate) const LEADERLESS_TIMEOUT_MS: u64 = 1_000;
 /// How long it waits for the others to get a majority without it, which takes an election and several writes.
 const QUORUM_TIMEOUT_MS: u64 = 30_000;
+/// An ordinary stop waits for the others too, but not long enough to need an explanation.
+const REPORT_WAIT_AFTER_MS: u64 = 3_000;
 
 impl EventLoop {
     pub(crate) fn is_stopping(&self) -> bool {
@@ -43,6 +46,31 @@ impl EventLoop {
             && state.is_needed_by_stopping_node(self.host.node())
     }
 
+    /// Returns whether to stay for a busy node that would lose its quorum. It may have stalled before it could announce
+    /// its own stop, and a stall that is shorter than the lease is not a failure.
+    fn awaits_stalled_node(&self, now: BootTime) -> bool {
+        let (state, health) = (self.node.state(), &self.loop_state.health);
+        let Some(drain) = health.drain.as_ref().filter(|drain| !drain.has_expired(state, now)) else { return false };
+        let is_peer = |node: &NodeId| {
+            *node != self.host.node()
+                && state.active_incarnation(*node).is_some()
+                && !self.peers.refuses_connections(*node)
+        };
+        let stays = |node| is_peer(&node) && !state.is_about_to_stop(node);
+        state.supports(Feature::OrderedShutdown)
+            && now <= drain.started_at.plus_ms(health.lease_ms.min(QUORUM_TIMEOUT_MS))
+            && state.config().nodes.keys().copied().filter(is_peer).any(|node| state.needs_time_to_stop(node))
+            && (self.node.is_needed_for_quorum() || !have_majority(&self.node, stays))
+    }
+
+    fn report_wait(&mut self, now: BootTime) {
+        let logged = &mut self.loop_state.health.logged;
+        let is_due = now > logged.vote_needed_since.get_or_insert(now).plus_ms(REPORT_WAIT_AFTER_MS);
+        if is_due && !std::mem::replace(&mut logged.vote_needed, true) {
+            tracing::info!("everything on this node is offline; the service stays while other nodes need its vote");
+        }
+    }
+
     /// Exits the loop once the cluster has recorded the release, or cannot record it.
     pub(crate) fn advance_shutdown(&mut self, now: BootTime) {
         let Some(since) = self.loop_state.health.stopping_since else { return };
@@ -55,11 +83,12 @@ impl EventLoop {
         if awaits_late_stop && self.node.leader().is_some() && self.is_connected_to_majority() {
             // The timeouts below are for a cluster that makes no progress, not for a slow application.
             self.loop_state.health.stopping_since = Some(now);
-            return;
+            return self.report_wait(now);
         }
         let is_needed = awaits_late_stop || (finished && self.node.is_needed_for_quorum());
-        if is_needed && waited_ms <= QUORUM_TIMEOUT_MS && self.is_connected_to_majority() {
-            return;
+        let awaits_majority = is_needed && waited_ms <= QUORUM_TIMEOUT_MS && self.is_connected_to_majority();
+        if awaits_majority || (finished && self.awaits_stalled_node(now)) {
+            return self.report_wait(now);
         }
         let released = finished && !self.node.is_member() && !is_needed;
         let leaderless = finished && self.node.leader().is_none() && waited_ms > LEADERLESS_TIMEOUT_MS;
