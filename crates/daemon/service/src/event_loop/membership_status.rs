@@ -35,7 +35,7 @@ impl EventLoop {
         for node in view.behind.iter().filter(|node| !before.contains(node)) {
             tracing::warn!(
                 %node,
-                "a node does not keep up with the log, so its lease is not renewed and its groups run elsewhere; check its disk, and \
+                "a node does not keep up with the log, so its lease is not renewed and its groups may fail over; check its disk, and \
                  TCP between the nodes"
             );
         }
