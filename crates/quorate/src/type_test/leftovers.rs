@@ -30,8 +30,9 @@ pub(super) fn reap(except: u32) {
 pub(super) fn kill_all() -> bool {
     let (started_at, mut found) = (Instant::now(), false);
     loop {
-        reap(0);
         let left = own_descendants();
+        // The list omits zombies, so reaping must come after it.
+        reap(0);
         if left.as_ref().is_ok_and(Vec::is_empty) || started_at.elapsed() > KILL_TIMEOUT {
             return found;
         }
