@@ -126,8 +126,9 @@ impl Routes {
         self.reachability.up.load(Ordering::Relaxed) > 0
     }
 
+    /// A refusal on only some networks may come from a firewall.
     pub(crate) fn refuses_connections(&self) -> bool {
-        !self.is_up() && self.routes.iter().any(|route| route.link.was_refused())
+        !self.is_up() && self.routes.iter().all(|route| route.link.was_refused())
     }
 
     /// Returns the unreachable addresses, if the peer is reachable at another one. A refusal does not count while the

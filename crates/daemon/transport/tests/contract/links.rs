@@ -316,3 +316,27 @@ async fn refusal_counts_only_after_the_peer_has_had_time_to_start() {
         .await;
     }
 }
+
+#[tokio::test]
+async fn peer_refuses_connections_only_if_it_does_on_every_network() {
+    let stalled = tokio::net::TcpListener::bind(LOOPBACK).await.unwrap();
+    let rejected = tokio::net::TcpSocket::new_v4().unwrap();
+    rejected.bind("127.0.0.1:0".parse().unwrap()).unwrap();
+    let addresses = [rejected.local_addr(), stalled.local_addr()].map(|it| it.unwrap().to_string());
+    let sender = Sender::start(2, CLUSTER, &[]);
+    let refusal = || {
+        within(async {
+            while !sender.links.refuses_connections(NodeId(1)) {
+                tokio::task::yield_now().await;
+            }
+        })
+    };
+    sender.links.set_peers(BTreeMap::from([(NodeId(1), addresses[..1].to_vec())]), &BTreeMap::new());
+    refusal().await;
+
+    sender.links.set_peers(BTreeMap::from([(NodeId(1), addresses.to_vec())]), &BTreeMap::new());
+    let connection = within(stalled.accept()).await.unwrap();
+    assert!(!sender.links.refuses_connections(NodeId(1)));
+    drop((stalled, connection));
+    refusal().await;
+}
