@@ -32,7 +32,7 @@ impl EventLoop {
         match unfit {
             LeaderFault::NoQuorumResponse { silent_ms } => tracing::warn!(
                 "no majority has answered this leader over UDP for {silent_ms} ms, so no lease is renewed: node {to} is \
-                 asked to lead; check the network and the firewall for UDP"
+                 asked to lead; unless a node has just stalled or stopped, check the network and the firewall for UDP"
             ),
             LeaderFault::DiskHangs { waited_ms } => {
                 tracing::warn!(
