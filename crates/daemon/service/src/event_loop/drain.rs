@@ -3,6 +3,7 @@
 //! functional level 4 on the cluster also stops those, so that `shutdown` finds nothing left.
 
 use crate::event_loop::EventLoop;
+use crate::peers::Peers;
 use crate::runtime::signals::StopRequest;
 use cluster_state::State;
 use cluster_state::command::MemberCommand;
@@ -101,17 +102,17 @@ impl EventLoop {
             drain.extended_at = Some(now.boot);
             crate::system::systemd_notify::extend_timeout();
         }
-        if self.loop_state.health.stopping_since.is_some() {
+        if self.loop_state.health.shutdown_timer_start.is_some() {
             return;
         }
         let since_ms = |at: BootTime| now.boot.since_ns(at) / 1_000_000;
         let (waited_ms, leaderless_ms) = (since_ms(drain.started_at), since_ms(drain.leader_seen_at));
         let is_announced = state.is_about_to_stop(me);
         let drained = state.is_ready_to_stop(me) && (waited_ms > SIMULTANEOUS_MS || !leaves_busy_minority(state));
-        let may_vote = |node| state.active_incarnation(node).is_some() && !self.peers.refuses_connections(node);
-        // This may be a pause or a slow election. Otherwise the incarnation ends after FreezeTimeout.
+        // This may be a pause or a slow election. Otherwise the incarnation ends after FreezeTimeout. The wait is useful
+        // even if the resources have been killed: the others may need this node's vote, and its report of the release.
         let sits_out_pause = || {
-            (is_announced || self.node.is_frozen() || have_majority(&self.node, may_vote))
+            (is_announced || self.node.is_frozen() || have_majority(&self.node, |it| may_vote(state, &self.peers, it)))
                 && has_stops_to_finish(state, me)
         };
         let has_no_quorum = leaderless_ms > LEADERLESS_TIMEOUT_MS && !sits_out_pause();
@@ -146,6 +147,10 @@ pub(super) fn have_majority(node: &Node, is_selected: impl Fn(NodeId) -> bool) -
     let voters = &node.status().voters.voters;
     let counts = |it: &&VoterId| it.witness_place().is_some() || is_selected(it.second_of().unwrap_or(**it).node);
     2 * voters.iter().filter(counts).count() > voters.len()
+}
+
+pub(super) fn may_vote(state: &State, peers: &Peers, node: NodeId) -> bool {
+    state.active_incarnation(node).is_some() && !peers.refuses_connections(node)
 }
 
 fn has_stops_to_finish(state: &State, me: NodeId) -> bool {

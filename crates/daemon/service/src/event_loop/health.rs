@@ -14,8 +14,8 @@ use std::collections::VecDeque;
 /// Health and shutdown state of this service. Starts empty.
 #[derive(Default)]
 pub struct HealthState {
-    /// Start of the timeouts in `shutdown`.
-    pub(crate) stopping_since: Option<BootTime>,
+    /// Set once the service is stopping. The timeouts in `shutdown` count from it.
+    pub(crate) shutdown_timer_start: Option<BootTime>,
     pub(crate) was_asked_to_stop: bool,
     pub(crate) drain: Option<ShutdownDrain>,
     /// Set if the service is stopping because the whole cluster is.

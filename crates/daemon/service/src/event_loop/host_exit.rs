@@ -36,7 +36,7 @@ impl EventLoop {
             health.host_exited_at = Some(now.boot);
             return;
         }
-        if health.stopping_since.is_some() {
+        if health.shutdown_timer_start.is_some() {
             tracing::error!("the resource host died while the service was stopping; everything it ran was killed");
             self.loop_state.exit_reason = Some(ExitReason::Stopped);
             return;

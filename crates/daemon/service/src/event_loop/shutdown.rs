@@ -1,6 +1,6 @@
 //! Graceful stop of the service: takes its resources offline and waits until the cluster has recorded the release.
 
-use crate::event_loop::drain::have_majority;
+use crate::event_loop::drain::{ShutdownDrain, have_majority, may_vote};
 use crate::event_loop::{EventLoop, ExitReason};
 use model::{BootTime, Feature, NodeId};
 use node::timing::STOP_TIMEOUT_MS;
@@ -15,7 +15,7 @@ const REPORT_WAIT_AFTER_MS: u64 = 3_000;
 
 impl EventLoop {
     pub(crate) fn is_stopping(&self) -> bool {
-        self.loop_state.health.stopping_since.is_some()
+        self.loop_state.health.shutdown_timer_start.is_some()
     }
 
     /// Returns whether a stop was requested, including while the node is still being drained.
@@ -27,7 +27,7 @@ impl EventLoop {
         if !self.is_stopping() {
             tracing::info!("stopping: taking the resources on this node offline");
             crate::system::systemd_notify::stopping();
-            self.loop_state.health.stopping_since = Some(now.boot);
+            self.loop_state.health.shutdown_timer_start = Some(now.boot);
             self.node.handle(now, Input::Stopping);
             self.host.finish();
         }
@@ -39,23 +39,21 @@ impl EventLoop {
         2 * connected.count() > voters.nodes().count()
     }
 
+    fn unexpired_drain(&self, now: BootTime) -> Option<&ShutdownDrain> {
+        self.loop_state.health.drain.as_ref().filter(|drain| !drain.has_expired(self.node.state(), now))
+    }
+
     /// Returns whether to stay for a node that announced its stop only after this node's drain had ended.
     fn awaits_late_stop(&self, now: BootTime) -> bool {
-        let state = self.node.state();
-        self.loop_state.health.drain.as_ref().is_some_and(|drain| !drain.has_expired(state, now))
-            && state.is_needed_by_stopping_node(self.host.node())
+        self.unexpired_drain(now).is_some() && self.node.state().is_needed_by_stopping_node(self.host.node())
     }
 
     /// Returns whether to stay for a busy node that would lose its quorum. It may have stalled before it could announce
     /// its own stop, and a stall that is shorter than the lease is not a failure.
     fn awaits_stalled_node(&self, now: BootTime) -> bool {
         let (state, health) = (self.node.state(), &self.loop_state.health);
-        let Some(drain) = health.drain.as_ref().filter(|drain| !drain.has_expired(state, now)) else { return false };
-        let is_peer = |node: &NodeId| {
-            *node != self.host.node()
-                && state.active_incarnation(*node).is_some()
-                && !self.peers.refuses_connections(*node)
-        };
+        let Some(drain) = self.unexpired_drain(now) else { return false };
+        let is_peer = |node: &NodeId| *node != self.host.node() && may_vote(state, &self.peers, *node);
         let stays = |node| is_peer(&node) && !state.is_about_to_stop(node);
         state.supports(Feature::OrderedShutdown)
             && now <= drain.started_at.plus_ms(health.lease_ms.min(QUORUM_TIMEOUT_MS))
@@ -73,7 +71,7 @@ impl EventLoop {
 
     /// Exits the loop once the cluster has recorded the release, or cannot record it.
     pub(crate) fn advance_shutdown(&mut self, now: BootTime) {
-        let Some(since) = self.loop_state.health.stopping_since else { return };
+        let Some(since) = self.loop_state.health.shutdown_timer_start else { return };
         let waited_ms = now.since_ns(since) / 1_000_000;
         let finished = self.host.has_finished();
         if let Some(reason) = self.loop_state.health.cluster_exit.clone() {
@@ -82,7 +80,7 @@ impl EventLoop {
         let awaits_late_stop = finished && self.awaits_late_stop(now);
         if awaits_late_stop && self.node.leader().is_some() && self.is_connected_to_majority() {
             // The timeouts below are for a cluster that makes no progress, not for a slow application.
-            self.loop_state.health.stopping_since = Some(now);
+            self.loop_state.health.shutdown_timer_start = Some(now);
             return self.report_wait(now);
         }
         let is_needed = awaits_late_stop || (finished && self.node.is_needed_for_quorum());
