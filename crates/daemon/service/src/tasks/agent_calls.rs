@@ -64,7 +64,8 @@ async fn run(api: ClientApi, resource: ResourceId, attempt: Attempt, call: Agent
     };
     let reply = api.router.controls.control(&request, None).await;
     let error = (reply.code != 0).then(|| match reply.output.is_empty() {
-        true => format!("the resource host did not call the agent: {}", Win32Code(reply.code)),
+        // A host of an earlier release gives no reason, and neither does one that has died.
+        true => format!("`{}` failed: {}", call.step.operation.name(), Win32Code(reply.code)),
         false => String::from_utf8_lossy(&reply.output).into_owned(),
     });
     let command = MemberCommand::Replica(ReplicaCommand {

@@ -13,4 +13,5 @@ pub(crate) mod network_names;
 mod node_checks;
 pub(crate) mod ocf_agents;
 pub(crate) mod ocf_failures;
+mod ocf_promotion;
 mod scheduled_tasks;

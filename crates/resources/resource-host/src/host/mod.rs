@@ -33,8 +33,10 @@ use freeze::Freeze;
 use host_proto::host::{Control, Controlled, Hello, LeaseCut, Peers, Ready, ToHost, from_host, to_host};
 use host_proto::{attempts_from_wire, start_from_wire};
 use migration::IncomingMigration;
+use model::disk_controls::GROW;
 use model::{Attempt, BootTime, Epoch, GroupId, ReleaseCause, ResourceId};
 use proto::DecodeError;
+use resource_schema::control_codes::CALL_AGENT;
 use resource_types::NodeIdentity;
 use rustix::process::{Resource, Rlimit, getrlimit, setrlimit};
 use std::cell::RefCell;
@@ -413,7 +415,7 @@ impl Host {
                 Some(controls) => {
                     let (code, reason) = controls.call(request.code, request.input).await;
                     // The output of the codes of WSFC is defined, and has no room for a reason.
-                    let output = if request.code == model::disk_controls::GROW { reason } else { String::new() };
+                    let output = if matches!(request.code, GROW | CALL_AGENT) { reason } else { String::new() };
                     Controlled {
                         call: request.call,
                         code: code.number(),
