@@ -34,6 +34,7 @@ pub(super) fn metadata_steps(type_name: &str, definition: &AgentMetadata) -> Vec
     let ms = |name: &str, time: Duration| set(name, Value::Dword(milliseconds(time)));
     let mut steps: Vec<BatchStep> = text("Description", &definition.description).into_iter().collect();
     if let Some(limit) = definition.timeout(&["start", "stop"]) {
+        let limit = limit.max(definition.timeout(&["promote", "demote", "notify"]).unwrap_or_default());
         steps.extend([ms("PendingTimeout", limit), ms("DeadlockTimeout", limit.max(DEADLOCK_TIMEOUT_MIN))]);
     }
     steps.push(BatchStep::CreateKey { path: PARAMETERS.into() });

@@ -10,7 +10,7 @@ use std::path::{Path, PathBuf};
 use std::process::{Child, Output, Stdio};
 use tempfile::TempDir;
 
-const TEST_AGENT: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/tests/ocf/keeper");
+pub(super) const TEST_AGENT: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/tests/ocf/keeper");
 
 /// A temporary OCF root with agents, and a directory for the files that they write.
 pub(super) struct AgentFixture {

@@ -89,20 +89,22 @@ impl Action {
     fn variables(self, context: &Context) -> ActionVariables {
         let start = &context.start;
         let known = |ms: u32| limit::from_number(ms).map(|ms| Duration::from_millis(ms.into()));
+        let pending = [start.pending_timeout_ms, start.deadlock_timeout_ms].into_iter().filter_map(known).min();
+        let monitor = Duration::from_millis(start.dword(MONITOR_TIMEOUT, MONITOR_TIMEOUT_MS).into());
         let (limit, interval, depth) = match self {
             Action::Start | Action::Stop | Action::Promote | Action::Demote | Action::Reload | Action::ReloadAgent => {
-                let limits = [start.pending_timeout_ms, start.deadlock_timeout_ms];
-                (limits.into_iter().filter_map(known).min(), None, 0)
+                (pending, None, 0)
             }
+            // A notification can be most of the work: before a promotion, `pgsqlms` waits for a checkpoint.
+            Action::Notify => (pending.max(Some(monitor)), None, 0),
             Action::Monitor(depth) => {
                 let interval = if depth == 0 { start.looks_alive_ms } else { start.is_alive_ms };
                 // An interval of zero would mark the call as a probe.
                 (None, Some(known(interval).unwrap_or_default().max(Duration::from_secs(1))), depth)
             }
-            Action::ValidateAll | Action::Probe | Action::Notify => (None, None, 0),
+            Action::ValidateAll | Action::Probe => (None, None, 0),
         };
-        let monitor = || Duration::from_millis(start.dword(MONITOR_TIMEOUT, MONITOR_TIMEOUT_MS).into());
-        ActionVariables { timeout: limit.unwrap_or_else(monitor), interval: interval.unwrap_or_default(), depth }
+        ActionVariables { timeout: limit.unwrap_or(monitor), interval: interval.unwrap_or_default(), depth }
     }
 }
 

@@ -81,7 +81,7 @@ fn convert_settings(action: &str, settings: &Settings, resource: &mut Resource, 
                 combine(resource, property, ms.max(INTERVAL_MS_MIN), u64::min)
             }
             ("timeout", "monitor", Some(ms)) => combine(resource, MONITOR_TIMEOUT, ms, u64::max),
-            ("timeout", "start" | "stop" | "promote" | "demote", Some(ms)) => {
+            ("timeout", "start" | "stop" | "promote" | "demote" | "notify", Some(ms)) => {
                 combine(resource, "PendingTimeout", ms.max(context.default_timeout_ms), u64::max);
                 (Approximated, "PendingTimeout is the longest timeout for a change of state")
             }
