@@ -5,9 +5,9 @@ use crate::exit_status::{Exit, Failure};
 use crate::outcome::Outcome;
 use crate::render;
 use crate::view::{FindingView, Overview, OverviewView, StatusView};
-use client::{Client, Consistency, Finding, Severity};
+use client::{Client, Consistency, Finding, NodeView, Severity};
 use model::watchdog::HYPERVISOR_CHECK;
-use model::{Refusal, Win32Code};
+use model::{NodeState, Refusal, Win32Code};
 use std::time::Duration;
 
 /// Timeout for the validation findings, so that a hung machine does not block the rest of the status.
@@ -48,8 +48,16 @@ pub(crate) async fn fetch_status(client: &Client) -> Result<(StatusView, Overvie
     };
     if !overview.quorum {
         overview.nodes.iter_mut().for_each(crate::view::forget_stale_state);
+    } else if let Some(node) = overview.nodes.iter_mut().find(|node| is_predecessor(node, &service)) {
+        node.state = NodeState::Joining.name().into();
     }
     Ok((service, overview))
+}
+
+/// Returns whether `node` still describes an earlier run of the service. After a power loss, that run and its groups
+/// count as up until its lease has expired.
+pub(super) fn is_predecessor(node: &NodeView, service: &StatusView) -> bool {
+    node.id == service.node_id && !node.incarnation.is_empty() && node.incarnation != service.incarnation
 }
 
 /// Prints the problems that may soon cause an outage.

@@ -262,3 +262,16 @@ fn change_event_records_account_and_old_value() {
     let reason = services.json(1, &["group", "show", "Web"])["reason"].clone();
     assert!(reason.as_str().unwrap().starts_with("Request to take group"), "{reason}");
 }
+
+#[test]
+fn health_checks_do_not_trust_the_state_from_before_a_power_loss() {
+    for command in [&["wait", "Web"][..], &["status", "--check"]] {
+        let dir = tempfile::tempdir().unwrap();
+        let mut services = bootstrap(dir.path(), 1);
+        services.bring_sleeper_online("Web");
+        services.node(1).kill_all();
+        services.node(1).start();
+        wait_until("it succeeds", DEADLINE, || services.run(1, command).status.success().then_some(()));
+        assert!(services.is_member(1), "{command:?}");
+    }
+}
