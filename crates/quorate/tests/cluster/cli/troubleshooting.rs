@@ -2,7 +2,7 @@
 //! audit trail.
 
 use crate::support::terminal::{Terminal, add_sleeper};
-use crate::support::{DEADLINE, Services, bootstrap, stderr, stdout, wait_until};
+use crate::support::{DEADLINE, Services, bootstrap, bootstrap_with_short_lease, stderr, stdout, wait_until};
 use std::process::Command;
 
 /// Pairs of setup commands and a command that is then refused. The `next:` command of each refusal must succeed in that
@@ -267,7 +267,7 @@ fn change_event_records_account_and_old_value() {
 fn health_checks_do_not_trust_the_state_from_before_a_power_loss() {
     for command in [&["wait", "Web"][..], &["status", "--check"]] {
         let dir = tempfile::tempdir().unwrap();
-        let mut services = bootstrap(dir.path(), 1);
+        let mut services = bootstrap_with_short_lease(dir.path(), 1);
         services.bring_sleeper_online("Web");
         services.node(1).kill_all();
         services.node(1).start();
