@@ -49,6 +49,18 @@ fn values_come_from_templates_references_and_defaults() {
 }
 
 #[test]
+fn pending_timeout_covers_every_change_of_state() {
+    for action in ["start", "stop", "promote", "demote", "notify"] {
+        let resources = format!(
+            "<primitive id='a' class='ocf' type='Dummy'><operations><op name='{action}' timeout='7min'/></operations>
+            </primitive>"
+        );
+        let groups = groups(&import(&resources, ""));
+        assert_eq!(groups["a"]["resources"]["a"]["properties"]["PendingTimeout"], 420_000, "{action}");
+    }
+}
+
+#[test]
 fn passwords_are_never_printed() {
     for pair in [
         "test_passwd=hunter2",
