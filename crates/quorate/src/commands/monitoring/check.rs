@@ -1,7 +1,7 @@
 //! Implements `quorate check`: one line and an exit status, for monitoring systems. Errors are reported in the same
 //! format.
 
-use super::status::fetch_status;
+use super::status::{fetch_status, stale_state_reason};
 use crate::args::Global;
 use crate::args::monitoring::check::Check;
 use crate::connection;
@@ -63,7 +63,7 @@ fn view_of_failure(failure: &Failure) -> CheckView {
 async fn run_check(args: &Check, global: &Global, output: &Output) -> Result<CheckView, Failure> {
     let client = connection::open(global, output).await?;
     let view = match &args.group {
-        Some(group) => check_group(&client.group(group).await?),
+        Some(group) => check_group(&client, group).await?,
         None if args.this_node => check_node(&StatusView::from(client.status().await?)),
         None => check_cluster(&client).await?,
     };
@@ -113,7 +113,19 @@ fn evaluate_cluster(service: StatusView, overview: Overview) -> CheckView {
     CheckView::new(CheckStatus::Ok, text, measures)
 }
 
-fn check_group(group: &GroupView) -> CheckView {
+async fn check_group(client: &Client, name: &str) -> Result<CheckView, Refusal> {
+    let stale = stale_state_reason(client).await?;
+    let view = evaluate_group(&client.group(name).await?);
+    Ok(match stale {
+        Some(reason) if view.status == CheckStatus::Ok => {
+            let text = format!("{}, but that may be out of date: {reason}", view.text);
+            CheckView { status: CheckStatus::Warning, text, ..view }
+        }
+        _ => view,
+    })
+}
+
+fn evaluate_group(group: &GroupView) -> CheckView {
     let should_be_online = group.persistent_state != 0;
     let status = match group.state() {
         GroupState::Online => CheckStatus::Ok,
@@ -202,7 +214,7 @@ mod tests {
 
     #[test]
     fn offline_group_is_critical_if_it_should_be_online() {
-        let status = |state, wanted| check_group(&group("Web", state, wanted)).status;
+        let status = |state, wanted| evaluate_group(&group("Web", state, wanted)).status;
         assert_eq!(status("Online", 1), CheckStatus::Ok);
         assert_eq!(status("Offline", 1), CheckStatus::Critical);
         assert_eq!(status("Offline", 0), CheckStatus::Warning);

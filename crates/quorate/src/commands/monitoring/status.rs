@@ -56,8 +56,15 @@ pub(crate) async fn fetch_status(client: &Client) -> Result<(StatusView, Overvie
 
 /// Returns whether `node` still describes an earlier run of the service. After a power loss, that run and its groups
 /// count as up until its lease has expired.
-pub(super) fn is_predecessor(node: &NodeView, service: &StatusView) -> bool {
+fn is_predecessor(node: &NodeView, service: &StatusView) -> bool {
     node.id == service.node_id && !node.incarnation.is_empty() && node.incarnation != service.incarnation
+}
+
+/// Returns why the recorded states may date from before a power loss, if they may. Call it before reading them.
+pub(super) async fn stale_state_reason(client: &Client) -> Result<Option<String>, Refusal> {
+    let service = StatusView::from(client.status().await?);
+    let is_stale = !service.member && client.nodes().await?.iter().any(|node| is_predecessor(node, &service));
+    Ok(is_stale.then(|| format!("node {} is Joining", service.node_name)))
 }
 
 /// Prints the problems that may soon cause an outage.

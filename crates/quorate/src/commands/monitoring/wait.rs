@@ -1,11 +1,11 @@
 //! Implements `quorate wait`. It also waits for a cluster that does not answer yet, as after a boot.
 
 use super::events::find_subject;
-use super::status::{fetch_status, is_predecessor};
+use super::status::{fetch_status, stale_state_reason};
 use crate::commands::Session;
 use crate::exit_status::{Exit, Failure};
 use crate::outcome::Outcome;
-use crate::view::{OverviewView, StatusView};
+use crate::view::OverviewView;
 use crate::{render, wait};
 use client::{ObjectKind, Reply};
 use model::Win32Code;
@@ -66,9 +66,7 @@ async fn obstacle(
     }
     let on = if let Some(node) = on { Some(client.node(node).await?.name) } else { None };
     let usage = |message: String| Failure::usage(message).next("quorate wait --help");
-    let (nodes, service) = (client.nodes().await?, StatusView::from(client.status().await?));
-    let joining = nodes.iter().find(|node| is_predecessor(node, &service));
-    let mut first = joining.map(|node| format!("node {} is Joining", node.name));
+    let mut first = stale_state_reason(client).await?;
     for object in objects {
         let subject = find_subject(session, object).await?;
         let (states, now, owner) = match subject.kind {

@@ -265,7 +265,7 @@ fn change_event_records_account_and_old_value() {
 
 #[test]
 fn health_checks_do_not_trust_the_state_from_before_a_power_loss() {
-    for command in [&["wait", "Web"][..], &["status", "--check"]] {
+    for command in [&["wait", "Web"][..], &["status", "--check"], &["check", "--group", "Web"]] {
         let dir = tempfile::tempdir().unwrap();
         let mut services = bootstrap_with_short_lease(dir.path(), 1);
         services.bring_sleeper_online("Web");
