@@ -55,14 +55,27 @@ fn supervise(
     config.enter_user(assignments.borrow().context.as_ref())?;
     runtime().block_on(async {
         let mut terminate = signal(SignalKind::terminate())?;
+        let is_launching = watch::Sender::new(false);
         // On this thread, so that the heartbeats end if it hangs on the disk.
-        tokio::spawn(print_heartbeats(reports.subscribe()));
-        Ok(postgresql::supervise(config, assignments, reports, terminate.recv()).await?)
+        tokio::spawn(print_heartbeats(reports.subscribe(), is_launching.subscribe()));
+        Ok(postgresql::supervise(config, assignments, reports, is_launching, terminate.recv()).await?)
     })
 }
 
-async fn print_heartbeats(mut reports: watch::Receiver<Report>) {
-    let _ = timeout(START_GRACE, reports.wait_for(|report| report.status != Status::Starting)).await;
+/// The grace period counts from the launch, because a slow check before it can still fail. Other work may come first
+/// and take very long, such as deleting old data, so a launch that has not begun in time is not waited for.
+async fn wait_for_start_grace(mut is_launching: watch::Receiver<bool>) {
+    if timeout(START_GRACE, is_launching.changed()).await.is_ok() {
+        drop(is_launching.wait_for(|is_launching| !is_launching).await);
+        sleep(START_GRACE).await;
+    }
+}
+
+async fn print_heartbeats(mut reports: watch::Receiver<Report>, is_launching: watch::Receiver<bool>) {
+    tokio::select! {
+        _ = reports.wait_for(|report| report.status != Status::Starting) => {}
+        () = wait_for_start_grace(is_launching) => {}
+    }
     while reports.has_changed().is_ok() {
         println!("{}", schema::HEARTBEAT_LINE);
         sleep(HEARTBEAT_INTERVAL).await;

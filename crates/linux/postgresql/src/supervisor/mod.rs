@@ -63,6 +63,7 @@ struct Supervisor {
     programs: Programs,
     assignments: watch::Receiver<Assignment>,
     reports: watch::Sender<Report>,
+    is_launching: watch::Sender<bool>,
     problems: BTreeMap<Topic, String>,
     server: Option<Server>,
     /// The term in which the server has exited in maintenance mode.
@@ -88,10 +89,12 @@ struct Supervisor {
 }
 
 /// Runs the replica until `stop` resolves or the server fails. After an error the caller has to kill what is left.
+/// `is_launching` is true during the checks and preparations for a start of the server.
 pub async fn supervise(
     config: Config,
     assignments: watch::Receiver<Assignment>,
     reports: watch::Sender<Report>,
+    is_launching: watch::Sender<bool>,
     stop: impl Future,
 ) -> Result<()> {
     let (data, _lock) = (DataDirectory::new(&config), config.lock()?);
@@ -113,6 +116,7 @@ pub async fn supervise(
         data,
         assignments,
         reports,
+        is_launching,
         problems: BTreeMap::new(),
         server: None,
         unmanaged_since: None,
@@ -225,7 +229,12 @@ impl Supervisor {
                 return Ok(IDLE);
             }
             Step::ReplaceData => self.replace_data(assignment).await?,
-            Step::Start => return self.start(assignment).await,
+            Step::Start => {
+                self.is_launching.send_replace(true);
+                let result = self.start(assignment).await;
+                self.is_launching.send_replace(false);
+                return result;
+            }
             Step::Continue => return self.run_server(assignment).await,
         }
         Ok(Duration::ZERO)

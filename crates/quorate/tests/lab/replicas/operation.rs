@@ -140,7 +140,14 @@ fn replica_whose_port_is_taken_does_not_start() {
     let Some(it) = Fixture::with_database(3, "") else { return };
     it.db.lab.node("n3").spawn("squatter", &["python3", "-m", "http.server", "--bind", "0.0.0.0", "5433"]);
     it.eventually("n3", "curl -s --noproxy '*' 127.0.0.1:5433");
-    it.sh("n1", "quorate resource set DB-replica Port=5433; quorate group offline DB-replica@n3");
+    // The check of the port asks this program, and so takes longer than the grace period of a start.
+    it.sh(
+        "n3",
+        r#"cd /var/lib/postgresql; mkdir -m 755 slow; real=$(ls /usr/lib/postgresql/*/bin/postgres | tail -1)
+        printf '#!/bin/sh\nsleep 5\nexec %s "$@"\n' $real >slow/postgres; chmod 755 slow/postgres"#,
+    );
+    it.sh("n1", "quorate resource set DB-replica Port=5433 BinDirectory=/var/lib/postgresql/slow");
+    it.sh("n1", "quorate group offline DB-replica@n3");
     assert!(it.run("n1", "quorate group online DB-replica@n3").is_err());
     it.sh("n1", "quorate events | grep 'another program uses its port 5433'; sql 'create table t ()'");
 }
