@@ -48,7 +48,7 @@ fn pgsqlms_switches_over_recovers_a_standby_and_fails_over() {
         return lab::skip("apt-get install resource-agents-paf");
     }
     let Some(it) = Fixture::start(3) else { return };
-    let (bin, data) = (it.sh("n1", "ls -d /usr/lib/postgresql/*/bin | tail -1"), "/var/lib/postgresql/paf");
+    let (bin, data) = (it.bin_directory(), "/var/lib/postgresql/paf");
     let run = format!("runuser -u postgres -- {bin}");
     it.sh("n1", &format!(
         "{run}/initdb --no-sync {data}; echo 'host all,replication all all trust' >>{data}/pg_hba.conf

@@ -172,7 +172,8 @@ fn no_backlog_remains_when_archiving_is_turned_off() {
 #[ignore = "slow: ./check full ignored"]
 fn upgraded_database_is_accepted_and_copied() {
     let Some(it) = Fixture::with_database(3, "") else { return };
-    let old = it.sh("n1", "sql 'create table t as select 7'; ls -d /usr/lib/postgresql/*/bin | tail -1");
+    it.sh("n1", "sql 'create table t as select 7'");
+    let old = it.bin_directory();
     let new = std::env::var("QUORATE_NEW_POSTGRESQL").unwrap_or(old.clone());
     let online = "quorate group online DB-replica";
     // The servers with the old data do not start with the new programs.

@@ -58,8 +58,7 @@ fn limits_are_lowered_and_raised() {
 #[ignore = "slow: ./check full ignored"]
 fn server_is_left_alone_in_maintenance_mode() {
     let Some(it) = Fixture::with_database(3, "") else { return };
-    let pg_ctl =
-        format!("runuser -u postgres -- $(ls /usr/lib/postgresql/*/bin/pg_ctl | tail -1) -D {DATA} -l {DATA}.log");
+    let pg_ctl = format!("runuser -u postgres -- {}/pg_ctl -D {DATA} -l {DATA}.log", it.bin_directory());
     it.sh("n1", &format!("quorate group maintenance DB on; {pg_ctl} restart"));
     it.eventually(
         "n1",

@@ -57,6 +57,11 @@ impl Fixture {
         self.ok(wait::within(DEADLINE, || attempt().ok()).map_or_else(attempt, Ok))
     }
 
+    /// The directory with the programs of the latest PostgreSQL that Debian has installed.
+    fn bin_directory(&self) -> String {
+        self.sh("n1", "ls -dv /usr/lib/postgresql/*/bin | tail -1")
+    }
+
     fn healthy(&self) -> String {
         self.db.wait_until_healthy().unwrap_or_else(|why| panic!("{why}"))
     }

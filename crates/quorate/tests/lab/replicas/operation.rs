@@ -50,7 +50,7 @@ fn new_database_is_reached_with_its_password_and_is_operated() {
 #[ignore = "slow: ./check full ignored"]
 fn existing_data_is_adopted_and_foreign_data_is_never_deleted() {
     let Some(it) = Fixture::start(3) else { return };
-    let initdb = format!("runuser -u postgres -- $(ls /usr/lib/postgresql/*/bin/initdb | tail -1) --no-sync {DATA}");
+    let initdb = format!("runuser -u postgres -- {}/initdb --no-sync {DATA}", it.bin_directory());
     it.sh("n2", &format!("{initdb}; echo work_mem=7MB >>{DATA}/postgresql.conf"));
     assert_eq!(it.ok(it.db.create("")), "n2");
     assert_eq!(it.sh("n1", "sql 'show work_mem' n3"), "7MB");
@@ -143,8 +143,11 @@ fn replica_whose_port_is_taken_does_not_start() {
     // The check of the port asks this program, and so takes longer than the grace period of a start.
     it.sh(
         "n3",
-        r#"cd /var/lib/postgresql; mkdir -m 755 slow; real=$(ls /usr/lib/postgresql/*/bin/postgres | tail -1)
-        printf '#!/bin/sh\nsleep 5\nexec %s "$@"\n' $real >slow/postgres; chmod 755 slow/postgres"#,
+        &format!(
+            r#"cd /var/lib/postgresql; mkdir -m 755 slow
+            printf '#!/bin/sh\nsleep 5\nexec {}/postgres "$@"\n' >slow/postgres; chmod 755 slow/postgres"#,
+            it.bin_directory()
+        ),
     );
     it.sh("n1", "quorate resource set DB-replica Port=5433 BinDirectory=/var/lib/postgresql/slow");
     it.sh("n1", "quorate group offline DB-replica@n3");

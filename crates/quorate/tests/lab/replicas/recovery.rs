@@ -34,12 +34,13 @@ fn database_returns_although_no_server_opens() {
 #[ignore = "slow: ./check full ignored"]
 fn adoption_keeps_unlogged_tables_and_ignores_an_old_recovery_target() {
     let Some(it) = Fixture::start(3) else { return };
+    let bin = it.bin_directory();
     it.sh(
         "n1",
         &format!(
-            "bin=$(ls -d /usr/lib/postgresql/*/bin | tail -1); runuser -u postgres -- $bin/initdb --no-sync {DATA}
+            "runuser -u postgres -- {bin}/initdb --no-sync {DATA}
             printf '%s\\n' \"recovery_target_xid = '3'\" 'synchronous_commit = remote_apply' >>{DATA}/postgresql.auto.conf
-            echo 'create unlogged table t as select 7' | runuser -u postgres -- $bin/postgres --single -D {DATA} postgres"
+            echo 'create unlogged table t as select 7' | runuser -u postgres -- {bin}/postgres --single -D {DATA} postgres"
         ),
     );
     assert_eq!(it.ok(it.db.create("")), "n1");
