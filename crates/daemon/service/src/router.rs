@@ -162,7 +162,7 @@ impl Router {
 }
 
 /// Returns the refusal for a change that may or may not have been applied.
-fn outcome_unknown(why: &str) -> Refusal {
+pub(crate) fn outcome_unknown(why: &str) -> Refusal {
     Refusal::new(Win32Code::ERROR_TIMEOUT, format!("Whether this was done is not known: {why}")).next("quorate status")
 }
 

@@ -6,6 +6,7 @@
 mod agent_parameters;
 mod agent_types;
 mod already_member;
+mod already_online;
 mod backup;
 mod busy_disks;
 mod command_limits;
@@ -301,6 +302,10 @@ impl ClientApi {
         if move_targets::applies_to(&latest.state, &command) {
             Box::pin(move_targets::refresh(self, &latest.state)).await;
         }
+        let mut unconfirmed = None;
+        if already_online::applies_to(self, &latest.state, &command) {
+            unconfirmed = Box::pin(already_online::find(self, &command)).await?;
+        }
         drop(latest);
         let mut told = Vec::new();
         if library_hooks::applies_to(&command) {
@@ -311,7 +316,10 @@ impl ClientApi {
         if result.is_err() && !told.is_empty() {
             Box::pin(library_hooks::undelete(self, told)).await;
         }
-        result
+        match (result, unconfirmed) {
+            (Ok(outcome::Reply::Done), Some(unconfirmed)) => Box::pin(unconfirmed.confirm(self)).await,
+            (result, _) => result,
+        }
     }
 
     /// Answers from the local state, on a thread that may be busy for long.

@@ -275,3 +275,19 @@ fn health_checks_do_not_trust_the_state_from_before_a_power_loss() {
         assert!(services.is_member(1), "{command:?}");
     }
 }
+
+#[test]
+fn online_requests_do_not_trust_the_state_from_before_a_power_loss() {
+    for command in [["group", "online", "Web"], ["resource", "online", "web"]] {
+        let dir = tempfile::tempdir().unwrap();
+        let mut services = bootstrap_with_short_lease(dir.path(), 1);
+        services.bring_sleeper_online("Web");
+        let before = services.json(1, &["resource", "show", "web"]);
+        services.node(1).kill_all();
+        services.node(1).start();
+        wait_until("it succeeds", DEADLINE, || services.run(1, &command).status.success().then_some(()));
+        let now = services.json(1, &["resource", "show", "web"]);
+        assert_eq!(now["state"], "Online", "{command:?}");
+        assert!(now["attempt"].as_u64() > before["attempt"].as_u64(), "{command:?}: {now}");
+    }
+}

@@ -1,0 +1,92 @@
+//! Confirms that something is "already online" before a client is told so. After a power loss of all nodes, the state
+//! lists the dead services and their groups as up until their leases have expired. A service recognizes that time by
+//! its own earlier incarnation.
+
+use crate::api_handle::ClientApi;
+use crate::router::outcome_unknown;
+use cluster_state::State;
+use cluster_state::command::{Command, GroupCommand, ResourceCommand};
+use cluster_state::outcome::Reply;
+use model::{Attempt, GroupId, GroupState, Refusal, ResourceId, ResourceState};
+use std::time::Duration;
+use tokio::time::timeout;
+
+/// The states that a command has found, and that may date from before a power loss.
+#[derive(PartialEq, Eq)]
+pub(super) struct Unconfirmed {
+    group: GroupId,
+    group_state: GroupState,
+    resources: Vec<(ResourceId, ResourceState, Attempt)>,
+}
+
+/// `state` may be out of date: a service that has joined never has a predecessor again.
+pub(super) fn applies_to(api: &ClientApi, state: &State, command: &Command) -> bool {
+    let claims_online = matches!(
+        command,
+        Command::Group(GroupCommand::Online { .. } | GroupCommand::Move { .. })
+            | Command::Resource(ResourceCommand::Online { .. })
+    );
+    claims_online && !is_member(api, state)
+}
+
+/// Returns the states to confirm, if there are any. Call it before the command is executed.
+pub(super) async fn find(api: &ClientApi, command: &Command) -> Result<Option<Unconfirmed>, Refusal> {
+    let state = &api.router.read().await?.state;
+    let group = group_of(state, command).filter(|_| lists_predecessor(api, state));
+    let is_online = |found: &Unconfirmed| found.resources.iter().any(|(_, state, _)| *state == ResourceState::Online);
+    Ok(group.map(|group| Unconfirmed::of(state, group)).filter(is_online))
+}
+
+impl Unconfirmed {
+    fn of(state: &State, group: GroupId) -> Unconfirmed {
+        let config = state.config();
+        let resources = config.groups.get(&group).into_iter().flat_map(|group| group.resources.iter());
+        let resources = resources
+            .flat_map(|id| config.with_copies(*id))
+            .filter_map(|id| state.resource_runtime(id).map(|runtime| (id, runtime.state, runtime.attempt)))
+            .collect();
+        Unconfirmed { group, group_state: state.group_state(group), resources }
+    }
+
+    /// Waits until the old leases have expired. If that has changed the group, the reply is Pending instead of Done, so
+    /// that the client waits for the outcome.
+    pub(super) async fn confirm(self, api: &ClientApi) -> Result<Reply, Refusal> {
+        wait_until(api, |state| !lists_predecessor(api, state)).await?;
+        // The other dead nodes are removed by entries of their own, which precede this node's join. A node that cannot
+        // join, such as a quarantined one, still has to answer.
+        let lease = Duration::from_millis(api.router.latest.get().state.members().lease_ms);
+        timeout(lease, wait_until(api, |state| is_member(api, state))).await.unwrap_or(Ok(()))?;
+        let now = Unconfirmed::of(&api.router.latest.get().state, self.group);
+        Ok(if now == self { Reply::Done } else { Reply::Pending })
+    }
+}
+
+fn group_of(state: &State, command: &Command) -> Option<GroupId> {
+    match command {
+        Command::Group(GroupCommand::Online { group, .. } | GroupCommand::Move { group, .. }) => {
+            state.resolve_group(group).ok()
+        }
+        Command::Resource(ResourceCommand::Online { resource, .. }) => {
+            state.resolve_resource(resource).ok().map(|id| state.config().resources[&id].group)
+        }
+        _ => None,
+    }
+}
+
+fn is_member(api: &ClientApi, state: &State) -> bool {
+    state.active_incarnation(api.me()) == Some(api.incarnation)
+}
+
+fn lists_predecessor(api: &ClientApi, state: &State) -> bool {
+    state.active_incarnation(api.me()).is_some_and(|listed| listed != api.incarnation)
+}
+
+async fn wait_until(api: &ClientApi, condition: impl Fn(&State) -> bool) -> Result<(), Refusal> {
+    let mut latest = api.router.latest.clone();
+    while !condition(&latest.get().state) {
+        if !latest.changed().await {
+            return Err(outcome_unknown("this node's service is stopping"));
+        }
+    }
+    Ok(())
+}
