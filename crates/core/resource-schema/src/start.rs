@@ -4,7 +4,7 @@ use crate::leftover::{LEFTOVER, Leftover, ResourceSettings};
 use crate::network_names::NetworkNames;
 use model::checkpoint::Checkpoint;
 use model::property::Property;
-use model::release::TERMINATE_TIMEOUT;
+use model::release::{TERMINATE_TIMEOUT, TERMINATE_TIMEOUT_MS};
 use model::{Attempt, Epoch, GroupId, ResourceId, Value, limit};
 use std::time::Duration;
 
@@ -60,6 +60,15 @@ impl Start {
     /// Returns the timeout for one call.
     pub fn call_timeout(&self) -> Duration {
         limit::from_number(self.deadlock_timeout_ms).map_or(Duration::MAX, |ms| Duration::from_millis(ms.into()))
+    }
+
+    /// Updates the timeouts of a running attempt. The timeout for one call only grows, and never so that a release
+    /// takes longer than the other nodes may be counting on (leases 20).
+    pub fn update_timeouts(&mut self, pending_timeout_ms: u32, deadlock_timeout_ms: u32) {
+        self.pending_timeout_ms = pending_timeout_ms;
+        if self.deadlock_timeout_ms >= TERMINATE_TIMEOUT_MS {
+            self.deadlock_timeout_ms = self.deadlock_timeout_ms.max(deadlock_timeout_ms);
+        }
     }
 
     /// Returns true if a resource library implements the type, which is then neither built in nor an OCF agent.

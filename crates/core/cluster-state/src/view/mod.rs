@@ -210,7 +210,7 @@ impl State {
             looks_alive_ms: config.looks_alive_ms,
             is_alive_ms: config.is_alive_ms,
             pending_timeout_ms: config.pending_timeout_ms,
-            deadlock_timeout_ms: config.deadlock_timeout_ms,
+            deadlock_timeout_ms: self.call_timeout_ms(config),
             separate_monitor: config.separate_monitor,
             level: self.version().level.into(),
             network_names: self.network_names_for(resource),

@@ -232,7 +232,7 @@ impl EventLoop {
             Event::CleanedUp => self.start_host(),
             Event::PeerReturned(node) => self.peers.reconnect(node),
             Event::CutLease(until) => self.host.cut_lease(until),
-            Event::Control(call) => self.host.control(call),
+            Event::Control(call) => self.host.control(call, self.node.state()),
             Event::Receive(call) => self.host.prepare_receive(call),
             Event::LeaseCut(until) => self.heartbeats.confirm_lease_cut(until),
             Event::Resolved(resolved) => {

@@ -51,7 +51,9 @@ impl HostControls {
         };
         let (call, response) = self.register_call();
         let (code, input, capacity) = (request.code, request.input.clone(), request.room);
-        self.events.send(Event::Control(Control { resource, call, code, input, room: capacity, opening }));
+        // The event loop adds the timeouts.
+        let control = Control { resource, call, code, input, room: capacity, opening, timeouts: None };
+        self.events.send(Event::Control(control));
         match response.await {
             Ok(Controlled { code, output, size, .. }) => ControlResourceReply { code, output, size, built_in: false },
             // The host died, and the resource with it.

@@ -18,7 +18,7 @@ use descriptions::DescriptionSender;
 use host_proto::host as wire;
 use host_proto::{attempts_to_wire, start_to_wire};
 use model::level::SUPPORTED_VERSIONS;
-use model::{BootTime, Feature, Incarnation, NodeId, ResourceId, Version, Win32Code};
+use model::{BootTime, Feature, Guid, Incarnation, NodeId, ResourceId, Version, Win32Code};
 use node::{FreezeCommand, HostCommand};
 use reader::{ReaderContext, read_host};
 use resource_host::launch::{Launched, LeaseSender, launch};
@@ -336,6 +336,7 @@ impl Host {
                 attempt: attempt.0,
                 all_nodes_are_members: all_nodes_are_members(),
                 cause: Some(stop_cause::of(state, resource)),
+                timeouts: timeouts(state, resource),
             }),
             HostCommand::Terminate { resource, attempt } => ToHost::Terminate(wire::Terminate {
                 resource: id_to_wire(resource),
@@ -401,12 +402,14 @@ impl Host {
 
     /// Sends a control code. Answered locally for a host of an earlier release, which runs no libraries and would not
     /// respond.
-    pub fn control(&self, request: wire::Control) {
+    pub fn control(&self, request: wire::Control, state: &State) {
         if !self.version.supports(Feature::HostControls) {
             let (call, code) = (request.call, Win32Code::ERROR_INVALID_FUNCTION.number());
             return self.settings.controls.complete(wire::Controlled { call, code, ..wire::Controlled::default() });
         }
-        self.send_message(ToHost::Control(request));
+        let resource = request.resource[..].try_into().ok().map(|id| ResourceId(Guid(id)));
+        let timeouts = resource.and_then(|resource| timeouts(state, resource));
+        self.send_message(ToHost::Control(wire::Control { timeouts, ..request }));
     }
 
     pub fn prepare_receive(&self, request: wire::Receive) {
@@ -442,6 +445,15 @@ impl Host {
 
 fn heartbeat_addresses(peers: &Peers) -> Vec<String> {
     peers.heartbeat_routes().values().flatten().map(|route| route.to.to_string()).collect()
+}
+
+/// A request carries the current timeouts, so that it has them even if they were changed a moment ago.
+fn timeouts(state: &State, resource: ResourceId) -> Option<wire::Timeouts> {
+    let config = state.config().resources.get(&resource)?;
+    Some(wire::Timeouts {
+        pending_timeout_ms: config.pending_timeout_ms,
+        deadlock_timeout_ms: state.call_timeout_ms(config),
+    })
 }
 
 fn id_to_wire(resource: ResourceId) -> Bytes {

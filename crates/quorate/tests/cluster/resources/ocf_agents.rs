@@ -465,3 +465,21 @@ fn nginx_and_redis_run_under_their_agents() {
     }
     assert_eq!(responds(http, "GET / HTTP/1.0\r\n\r\n", "200 OK"), None);
 }
+
+#[test]
+fn timeouts_of_the_resource_reach_the_agent() {
+    let fixture = AgentFixture::new();
+    let dev = fixture.cluster("1");
+    assert_ok(&create(&dev, "ocf:mine:keeper", &[&folder_parameter(&fixture.state_dir())]));
+    // The type's PendingTimeout and DeadlockTimeout are 50 s.
+    for (setting, operation, call) in [
+        ("PendingTimeout=70s", "online", "start kept 70000"),
+        ("PendingTimeout=90s", "offline", "stop kept 90000"),
+        ("DeadlockTimeout=60s", "online", "start kept 60000"),
+        ("PendingTimeout=40s", "offline", "stop kept 40000"),
+    ] {
+        dev.json(&["resource", "set", "kept", setting]);
+        dev.json(&["resource", operation, "kept"]);
+        assert!(fixture.text("calls").contains(call), "{setting}: {}", fixture.text("calls"));
+    }
+}

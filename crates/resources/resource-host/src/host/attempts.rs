@@ -13,7 +13,7 @@ use crate::monitor::{Completion, Monitor, StopCommand};
 use crate::process::attempt::no_lease;
 use crate::storage::checkpoints::Checkpoints;
 use crate::storage::disks::StopRequest;
-use host_proto::host::StopCause;
+use host_proto::host::{StopCause, Timeouts};
 use model::{Attempt, Epoch, GroupId, ResourceId, Win32Code};
 use resource_schema::Start;
 use resource_types::Failure;
@@ -160,6 +160,13 @@ impl Host {
     pub(super) fn handle_maintain(&mut self, resource: ResourceId, attempt: Attempt, on: bool) {
         if let Some(record) = self.records.get(&resource).filter(|record| record.attempt == attempt) {
             record.maintenance.set(on);
+        }
+    }
+
+    /// Takes effect with the next call. A service of an earlier release sends no timeouts.
+    pub(super) fn update_timeouts(&self, resource: ResourceId, timeouts: Option<Timeouts>) {
+        if let Some((record, timeouts)) = self.records.get(&resource).zip(timeouts) {
+            record.property_updates.publish_timeouts(timeouts);
         }
     }
 

@@ -352,6 +352,7 @@ impl Host {
             }
             Some(to_host::Message::Stop(stop)) => {
                 let resource = decode::resource_id(&stop.resource)?;
+                self.update_timeouts(resource, stop.timeouts);
                 self.handle_command(
                     resource,
                     Attempt(stop.attempt),
@@ -405,7 +406,11 @@ impl Host {
         let opening = request.opening.take().map(start_from_wire).transpose()?;
         let record = match request.resource.is_empty() {
             true => None,
-            false => self.records.get(&decode::resource_id(&request.resource)?),
+            false => {
+                let resource = decode::resource_id(&request.resource)?;
+                self.update_timeouts(resource, request.timeouts);
+                self.records.get(&resource)
+            }
         };
         let controls = record.map(|record| record.controls.clone()).filter(|controls| controls.supports(request.code));
         let running = record.map(|record| Rc::clone(&record.library));

@@ -452,6 +452,7 @@ impl Monitor {
 
     /// Calls one entry point. A command or a timeout interrupts the call by dropping it.
     async fn call(&mut self, resource_type: &mut dyn ResourceType, entry: EntryPoint<'_>) -> Result<(), CallError> {
+        self.apply_timeouts();
         let start = &self.context.start;
         let progress_timeout = if entry.is_pending() { duration(start.pending_timeout_ms) } else { None };
         let deadlock_deadline = Deadline::after(duration(start.deadlock_timeout_ms));

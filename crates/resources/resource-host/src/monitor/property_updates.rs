@@ -1,6 +1,7 @@
-//! Delivers updated private properties to a running attempt, and applies them.
+//! Delivers updated private properties and timeouts to a running attempt, and applies them.
 
 use super::{CallError, EntryPoint, Monitor, StopCommand};
+use host_proto::host::Timeouts;
 use model::{Value, Win32Code};
 use resource_types::{Reporter, ResourceType, StatusUpdate, Stream};
 use std::cell::{Cell, RefCell};
@@ -15,12 +16,17 @@ pub(crate) struct PropertyUpdates {
     updated: Notify,
     /// The status of the resource says that the last update is not in effect.
     has_failed: Cell<bool>,
+    timeouts: Cell<Option<Timeouts>>,
 }
 
 impl PropertyUpdates {
     pub(crate) fn publish(&self, properties: Properties) {
         self.properties.replace(Some(properties));
         self.updated.notify_one();
+    }
+
+    pub(crate) fn publish_timeouts(&self, timeouts: Timeouts) {
+        self.timeouts.set(Some(timeouts));
     }
 
     pub(crate) async fn next(&self) -> Properties {
@@ -34,6 +40,12 @@ impl PropertyUpdates {
 }
 
 impl Monitor {
+    pub(super) fn apply_timeouts(&mut self) {
+        if let Some(timeouts) = self.property_updates.timeouts.take() {
+            self.context.start.update_timeouts(timeouts.pending_timeout_ms, timeouts.deadlock_timeout_ms);
+        }
+    }
+
     /// Applies new properties. Unless that succeeds, all later calls get the old ones, with which the resource runs.
     pub(super) async fn apply_properties(
         &mut self,

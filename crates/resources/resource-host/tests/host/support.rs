@@ -394,7 +394,8 @@ impl Host {
 
     pub async fn send_stop(&mut self, number: u8, attempt: u64) {
         let resource = Bytes::copy_from_slice(&resource(number).0.0);
-        self.send(to_host::Message::Stop(Stop { resource, attempt, all_nodes_are_members: true, cause: None })).await;
+        self.send(to_host::Message::Stop(Stop { resource, attempt, all_nodes_are_members: true, ..Stop::default() }))
+            .await;
     }
 
     pub async fn send_terminate(&mut self, number: u8, attempt: u64) {

@@ -289,6 +289,16 @@ pub struct Stop {
     pub all_nodes_are_members: bool,
     #[prost(message, optional, tag = "4")]
     pub cause: ::core::option::Option<StopCause>,
+    #[prost(message, optional, tag = "1000")]
+    pub timeouts: ::core::option::Option<Timeouts>,
+}
+/// The fields of Start as they are now, for this call and the later ones. Hosts below functional level 4 ignore them.
+#[derive(Clone, Copy, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct Timeouts {
+    #[prost(uint32, tag = "1")]
+    pub pending_timeout_ms: u32,
+    #[prost(uint32, tag = "2")]
+    pub deadlock_timeout_ms: u32,
 }
 /// What a resource library is told about a stop.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, ::prost::Message)]
@@ -358,6 +368,8 @@ pub struct Control {
     /// For a type, the resource-specific fields are empty.
     #[prost(message, optional, tag = "830")]
     pub opening: ::core::option::Option<Start>,
+    #[prost(message, optional, tag = "1000")]
+    pub timeouts: ::core::option::Option<Timeouts>,
 }
 /// Prepares to receive a resource's state from another node, which this attempt may continue. Nothing runs before its
 /// Start. Answered by Controlled: with code 0 if the host is ready to receive, otherwise with the reason as output.
