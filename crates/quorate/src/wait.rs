@@ -162,8 +162,10 @@ fn check_owner(
         state_on(&now.state, Some(&now.owner)),
         now.reason
     );
+    // The cause may be an event of a provider, such as the failed promotion of its copy.
+    let filter = if now.depends_on.is_empty() { ["--for", &now.name] } else { ["--level", "warning"] };
     Err(Failure::failed(Win32Code::ERROR_RESOURCE_FAILED, message)
-        .next(shell::quorate(&["events", "--for", &now.name])))
+        .next(shell::quorate(&["events", filter[0], filter[1]])))
 }
 
 /// Waits until groups that were moved along with a node run again. Returns those that still exist.
