@@ -67,6 +67,10 @@ impl GroupGoal {
             }
             GroupGoal::Offline => now.state() == GroupState::Offline,
             GroupGoal::Settled => now.state() != GroupState::Pending,
+            // A move to the owner is pending only while the group starts there again, as after a power loss.
+            GroupGoal::Moved(Some(node)) if before.state() == GroupState::Online && is_owner(before, node) => {
+                now.state() == GroupState::Online
+            }
             // A group that was not running before the move is not expected to run after it.
             GroupGoal::Moved(_) => {
                 let runs_as_before = before.state() == GroupState::Offline
@@ -148,11 +152,7 @@ fn check_owner(
     goal: &GroupGoal,
 ) -> Result<client::GroupView, Failure> {
     let target = match goal {
-        GroupGoal::Moved(Some(node)) | GroupGoal::Online(Some(node))
-            if !now.owner.eq_ignore_ascii_case(node) && now.owner_id.to_string() != *node =>
-        {
-            node
-        }
+        GroupGoal::Moved(Some(node)) | GroupGoal::Online(Some(node)) if !is_owner(&now, node) => node,
         GroupGoal::Moved(None) if now.owner_id == before.owner_id => "another node",
         _ => return Ok(now),
     };
@@ -166,6 +166,11 @@ fn check_owner(
     let filter = if now.depends_on.is_empty() { ["--for", &now.name] } else { ["--level", "warning"] };
     Err(Failure::failed(Win32Code::ERROR_RESOURCE_FAILED, message)
         .next(shell::quorate(&["events", filter[0], filter[1]])))
+}
+
+/// `node` is a name or an ID.
+fn is_owner(group: &client::GroupView, node: &str) -> bool {
+    group.owner.eq_ignore_ascii_case(node) || group.owner_id.to_string() == node
 }
 
 /// Waits until groups that were moved along with a node run again. Returns those that still exist.

@@ -11,6 +11,9 @@ use model::{Attempt, GroupId, GroupState, Refusal, ResourceId, ResourceState};
 use std::time::Duration;
 use tokio::time::timeout;
 
+/// Interval for looking at heartbeats, which do not change the state.
+const POLL_INTERVAL: Duration = Duration::from_millis(20);
+
 /// The states that a command has found, and that may date from before a power loss.
 #[derive(PartialEq, Eq)]
 pub(super) struct Unconfirmed {
@@ -48,16 +51,24 @@ impl Unconfirmed {
         Unconfirmed { group, group_state: state.group_state(group), resources }
     }
 
-    /// Waits until the old leases have expired. If that has changed the group, the reply is Pending instead of Done, so
-    /// that the client waits for the outcome.
+    /// Waits until the owners prove to be alive, or the old leases have expired. If the group has changed by then, the
+    /// reply is Pending instead of Done, so that the client waits for the outcome.
     pub(super) async fn confirm(self, api: &ClientApi) -> Result<Reply, Refusal> {
-        wait_until(api, |state| !lists_predecessor(api, state)).await?;
+        wait_until(api, |state| self.has_live_owners(api, state) || !lists_predecessor(api, state)).await?;
         // The other dead nodes are removed by entries of their own, which precede this node's join. A node that cannot
         // join, such as a quarantined one, still has to answer.
         let lease = Duration::from_millis(api.router.latest.get().state.members().lease_ms);
-        timeout(lease, wait_until(api, |state| is_member(api, state))).await.unwrap_or(Ok(()))?;
+        let joined = wait_until(api, |state| self.has_live_owners(api, state) || is_member(api, state));
+        timeout(lease, joined).await.unwrap_or(Ok(()))?;
         let now = Unconfirmed::of(&api.router.latest.get().state, self.group);
         Ok(if now == self { Reply::Done } else { Reply::Pending })
+    }
+
+    /// Returns whether the incarnations that run the resources have sent heartbeats since this service started.
+    fn has_live_owners(&self, api: &ClientApi, state: &State) -> bool {
+        let online = self.resources.iter().filter(|(_, found, _)| *found == ResourceState::Online);
+        let mut owners = online.filter_map(|(id, ..)| state.listed_owner(state.config().resources.get(id)?.group));
+        owners.all(|node| api.contacts.incarnation(node) == state.active_incarnation(node))
     }
 }
 
@@ -84,7 +95,7 @@ fn lists_predecessor(api: &ClientApi, state: &State) -> bool {
 async fn wait_until(api: &ClientApi, condition: impl Fn(&State) -> bool) -> Result<(), Refusal> {
     let mut latest = api.router.latest.clone();
     while !condition(&latest.get().state) {
-        if !latest.changed().await {
+        if timeout(POLL_INTERVAL, latest.changed()).await == Ok(false) {
             return Err(outcome_unknown("this node's service is stopping"));
         }
     }

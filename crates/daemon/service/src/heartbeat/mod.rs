@@ -101,6 +101,8 @@ impl PausedHeartbeats {
 pub struct Contacts {
     /// Boot time at which each node was last seen.
     last_seen: Mutex<BTreeMap<NodeId, BootTime>>,
+    /// The incarnation in each node's latest heartbeat.
+    incarnations: Mutex<BTreeMap<NodeId, Incarnation>>,
     /// End of this node's lease, 0 before the first one.
     lease_until: AtomicU64,
     /// On the leader: start time of the latest round that a quorum answered, or 0 before the first.
@@ -111,6 +113,10 @@ pub struct Contacts {
 impl Contacts {
     pub fn last_seen(&self, node: NodeId) -> Option<BootTime> {
         self.last_seen.lock().expect("no thread panics with it").get(&node).copied()
+    }
+
+    pub fn incarnation(&self, node: NodeId) -> Option<Incarnation> {
+        self.incarnations.lock().expect("no thread panics with it").get(&node).copied()
     }
 
     pub fn lease_until(&self) -> BootTime {
@@ -450,9 +456,12 @@ impl HeartbeatThread {
         }
         if let Some(Message::Heartbeat(heartbeat)) = &message
             && self.machine.contacts().contains_key(&from)
-            && self.clone_detector.has_two_incarnations(from, heartbeat)
         {
-            self.events.send(Event::SplitBrain(SplitBrain::TwoIncarnations(from)));
+            let incarnations = &self.shared.contacts.incarnations;
+            incarnations.lock().expect("no thread panics with it").insert(from, heartbeat.incarnation);
+            if self.clone_detector.has_two_incarnations(from, heartbeat) {
+                self.events.send(Event::SplitBrain(SplitBrain::TwoIncarnations(from)));
+            }
         }
         self.path_selector.record(from, source, single_network);
         // Raft accepts only authenticated senders, at every functional level.

@@ -278,16 +278,29 @@ fn health_checks_do_not_trust_the_state_from_before_a_power_loss() {
 
 #[test]
 fn online_requests_do_not_trust_the_state_from_before_a_power_loss() {
-    for command in [["group", "online", "Web"], ["resource", "online", "web"]] {
+    for command in [&["group", "online", "Web"][..], &["resource", "online", "web"], &["group", "move", "Web", "n1"]] {
         let dir = tempfile::tempdir().unwrap();
         let mut services = bootstrap_with_short_lease(dir.path(), 1);
         services.bring_sleeper_online("Web");
         let before = services.json(1, &["resource", "show", "web"]);
         services.node(1).kill_all();
         services.node(1).start();
-        wait_until("it succeeds", DEADLINE, || services.run(1, &command).status.success().then_some(()));
+        wait_until("it has quorum", DEADLINE, || services.run(1, &["group", "list"]).status.success().then_some(()));
+        services.json(1, command);
         let now = services.json(1, &["resource", "show", "web"]);
         assert_eq!(now["state"], "Online", "{command:?}");
         assert!(now["attempt"].as_u64() > before["attempt"].as_u64(), "{command:?}: {now}");
     }
+}
+
+#[test]
+fn restarted_node_confirms_a_group_that_runs_elsewhere_without_waiting_for_its_old_lease() {
+    let dir = tempfile::tempdir().unwrap();
+    let mut services = bootstrap(dir.path(), 3);
+    services.bring_sleeper_online("Web");
+    services.json(1, &["group", "move", "Web", "n1"]);
+    services.node(3).kill_all();
+    services.node(3).start();
+    wait_until("it succeeds", DEADLINE, || services.run(3, &["group", "online", "Web"]).status.success().then_some(()));
+    assert!(!services.is_member(3));
 }
