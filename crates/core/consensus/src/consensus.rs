@@ -156,7 +156,7 @@ impl Consensus {
         self.flush_proposals();
         self.ticks += 1;
         self.extra.presence.tick();
-        self.engine.tick();
+        self.tick_engine();
         self.outbox.tick();
         self.election_timer.tick(self.outbox.is_writing_vote());
         if self.engine.raft.election_elapsed >= self.election_timer.timeout_ticks() && self.try_campaign() {

@@ -1,6 +1,6 @@
 //! A leader that exits, or whose disk hangs, cannot vote, so it must leave its successor a majority, or stay.
 
-use crate::harness::{Cluster, ELECTION_TICKS_MAX, voter, voters};
+use crate::harness::{Cluster, ELECTION_TICKS_MAX, ELECTION_TICKS_MIN, voter, voters};
 use consensus::io::ExtraVote;
 use model::VoterId;
 
@@ -112,5 +112,28 @@ fn deposed_leader_may_exit_once_it_does_not_withhold_the_witness() {
         cluster.wait("it may exit", |cluster| !cluster.node(leader).status().extra.is_withheld);
         cluster.crash(leader);
         assert_eq!(cluster.wait_for_leader(), follower);
+    }
+}
+
+/// Each write of the followers takes longer than the engine waits for a transfer, and clients keep the log growing.
+#[test]
+fn successor_with_a_slow_disk_catches_up_while_clients_write() {
+    let write_ticks = 3 * ELECTION_TICKS_MIN as u64 / 2;
+    let (of_three, leader_of_three) = Cluster::with_leader(&[1, 2, 3], 1);
+    let (of_two, leader_of_two, _) = two_nodes_and(VoterId::witness(1, 1), 1);
+    for (mut cluster, leader) in [(of_three, leader_of_three), (of_two, leader_of_two)] {
+        let followers: Vec<VoterId> = cluster.nodes.keys().copied().filter(|id| *id != leader).collect();
+        hang_disk(&mut cluster, leader);
+        cluster.wait("a follower leads", |cluster| {
+            let now = cluster.now;
+            let _ = cluster.node(leader).log().propose("more".into());
+            if now.is_multiple_of(write_ticks) {
+                followers.iter().for_each(|id| cluster.node(*id).disk_busy_until = now + write_ticks);
+            }
+            if now % (4 * write_ticks) == 1 {
+                cluster.node(leader).log().transfer_leader(followers[0]);
+            }
+            cluster.leader().is_some_and(|new| new != leader)
+        });
     }
 }
