@@ -13,6 +13,7 @@ use crate::system::clock::boot_time;
 use crate::vault::Vault;
 use crate::web_login::Web;
 use crate::witness::WitnessStores;
+use cluster_state::State;
 use model::{BootTime, Incarnation, NodeId, ResourceId};
 use proto::client::ValidateReply;
 use std::collections::BTreeMap;
@@ -56,6 +57,11 @@ pub struct ClientApi {
 impl ClientApi {
     pub fn me(&self) -> NodeId {
         NodeId(self.settings.node_id)
+    }
+
+    /// Returns whether `state` lists this run of the service as a member, rather than an earlier one or none.
+    pub fn is_member(&self, state: &State) -> bool {
+        state.active_incarnation(self.me()) == Some(self.incarnation)
     }
 
     /// Returns true if this node is the leader and a quorum has confirmed that within one lease. A partitioned leader

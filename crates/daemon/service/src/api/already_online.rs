@@ -29,7 +29,7 @@ pub(super) fn applies_to(api: &ClientApi, state: &State, command: &Command) -> b
         Command::Group(GroupCommand::Online { .. } | GroupCommand::Move { .. })
             | Command::Resource(ResourceCommand::Online { .. })
     );
-    claims_online && !is_member(api, state)
+    claims_online && !api.is_member(state)
 }
 
 /// Returns the states to confirm, if there are any. Call it before the command is executed.
@@ -58,7 +58,7 @@ impl Unconfirmed {
         // The other dead nodes are removed by entries of their own, which precede this node's join. A node that cannot
         // join, such as a quarantined one, still has to answer.
         let lease = Duration::from_millis(api.router.latest.get().state.members().lease_ms);
-        let joined = wait_until(api, |state| self.has_live_owners(api, state) || is_member(api, state));
+        let joined = wait_until(api, |state| self.has_live_owners(api, state) || api.is_member(state));
         timeout(lease, joined).await.unwrap_or(Ok(()))?;
         let now = Unconfirmed::of(&api.router.latest.get().state, self.group);
         Ok(if now == self { Reply::Done } else { Reply::Pending })
@@ -82,10 +82,6 @@ fn group_of(state: &State, command: &Command) -> Option<GroupId> {
         }
         _ => None,
     }
-}
-
-fn is_member(api: &ClientApi, state: &State) -> bool {
-    state.active_incarnation(api.me()) == Some(api.incarnation)
 }
 
 fn lists_predecessor(api: &ClientApi, state: &State) -> bool {

@@ -383,7 +383,7 @@ impl ClientApi {
             cluster_instance: settings.cluster.instance.clone(),
             pid: std::process::id(),
             incarnation: self.incarnation.to_string(),
-            member: state.active_incarnation(self.me()) == Some(self.incarnation),
+            member: self.is_member(state),
             leader: leader.unwrap_or_default(),
             term: log.term,
             applied_index: state.index(),

@@ -45,7 +45,7 @@ impl NodeMetrics {
             cluster: state.config().cluster.name.clone(),
             name: settings.node_name.clone(),
             uptime_ms: since(api.started),
-            member: state.active_incarnation(api.me()) == Some(api.incarnation),
+            member: api.is_member(state),
             lease_remaining_ms: api.contacts.lease_until().since_ns(now) / 1_000_000,
             peers: peers.collect(),
             database_bytes: directory_size(&settings.log_dir()) + directory_size(&settings.state_dir.join("snapshots")),

@@ -36,7 +36,7 @@ pub(crate) async fn watch(api: ClientApi) {
         let state = latest.get().state.clone();
         let desired = lines(&state);
         let is_idle = desired.is_empty() && !may_have_lines;
-        if !is_idle && state.active_incarnation(api.me()) == Some(api.incarnation) {
+        if !is_idle && api.is_member(&state) {
             let has_lines = !desired.is_empty();
             let problem = sync_hosts_file(&api, desired).await;
             if problem != last_problem && !problem.is_empty() {

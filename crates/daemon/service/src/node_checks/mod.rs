@@ -48,7 +48,7 @@ pub async fn watch(api: ClientApi) {
     loop {
         let published = latest.get();
         // Before the node has joined, its state may have checks that were deleted long ago.
-        let is_member = published.state.active_incarnation(api.me()) == Some(api.incarnation);
+        let is_member = api.is_member(&published.state);
         if is_paused(&published) {
             stop_all(&mut running, &mut definitions);
         } else if is_member && definitions.has_changed(&published.state) {

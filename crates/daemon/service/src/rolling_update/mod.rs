@@ -39,8 +39,7 @@ pub async fn watch(api: ClientApi) {
             step_seen = (run.revision, Instant::now());
         }
         let elapsed = step_seen.1.elapsed();
-        let is_my_turn = published.state.node_in_turn(&run) == Some(api.me())
-            && published.state.active_incarnation(api.me()) == Some(api.incarnation);
+        let is_my_turn = published.state.node_in_turn(&run) == Some(api.me()) && api.is_member(&published.state);
         let outcome = if is_my_turn { perform_step(&api, &published, &run, elapsed).await } else { None };
         let result = match outcome {
             _ if !published.state.supports(Feature::RollingUpdates) => {

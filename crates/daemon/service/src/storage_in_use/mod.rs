@@ -40,7 +40,7 @@ impl Owned {
                 configured.values().filter(|it| types.contains(&it.type_name.as_str())).map(|it| it.id).collect();
         }
         self.resources.clear();
-        if state.supports(Feature::StorageInUse) && state.active_incarnation(api.me()) == Some(api.incarnation) {
+        if state.supports(Feature::StorageInUse) && api.is_member(state) {
             let all = self.candidates.iter().map(|id| &configured[id]);
             let own = all.filter(|it| state.group_runtime(it.group).is_some_and(|group| group.owner == api.me()));
             self.resources.extend(own.filter_map(|it| Some((it.id, state.resource_runtime(it.id)?.attempt))));

@@ -45,11 +45,7 @@ fn due_calls(api: &ClientApi, state: &State) -> Vec<(ResourceId, Attempt, AgentC
         let node_names = state.config().nodes.values().map(|node| (node.id.0, node.name.clone())).collect();
         Some((copy, state.resource_runtime(copy)?.attempt, AgentCall { step, node_names }))
     };
-    state
-        .replicated_resources()
-        .filter(|_| state.active_incarnation(api.me()) == Some(api.incarnation))
-        .filter_map(due)
-        .collect()
+    state.replicated_resources().filter(|_| api.is_member(state)).filter_map(due).collect()
 }
 
 /// Repeats the report until it is accepted, or the step is no longer due.

@@ -38,7 +38,7 @@ pub async fn watch(api: ClientApi) {
         let state = api.router.latest.get().state.clone();
         let is_current = last.is_some_and(|(event, at)| event == state.next_event() && at.elapsed() < REFRESH_INTERVAL);
         // A node that is still catching up would replace a backup with an older one.
-        if is_current || state.active_incarnation(api.me()) != Some(api.incarnation) {
+        if is_current || !api.is_member(&state) {
             continue;
         }
         let (directory, started) = (api.settings.state_dir.join(DIRECTORY), Instant::now());

@@ -28,7 +28,7 @@ pub async fn watch(api: ClientApi) {
     let mut before = latest.get();
     while latest.changed().await {
         let now = latest.get();
-        if before.state.active_incarnation(api.me()) == Some(api.incarnation) {
+        if api.is_member(&before.state) {
             for (start, notifications) in changes(&before.state, &now.state, api.me()) {
                 let queue = queues.entry(start.type_name.clone()).or_insert_with(|| spawn_sender(api.clone()));
                 if let Err(unsent) = queue.try_send((start, notifications)) {

@@ -88,7 +88,7 @@ impl Volumes {
     }
 
     fn desired_mounts(&self, state: &State) -> BTreeMap<ResourceId, PathBuf> {
-        let is_member = state.active_incarnation(self.api.me()) == Some(self.api.incarnation);
+        let is_member = self.api.is_member(state);
         let volumes = state.shared_volumes().into_iter().filter(|volume| is_member && !volume.in_maintenance);
         volumes.map(|volume| (volume.resource, Path::new(shared_volume::ROOT).join(volume.name))).collect()
     }
