@@ -27,6 +27,8 @@ pub struct Node {
     in_user_namespace: bool,
     holder: Mutex<Option<Holder>>,
     disk: Mutex<Option<Disk>>,
+    /// The links that [`Node::expose`] has made since the node booted.
+    links: Mutex<Vec<PathBuf>>,
     /// Offset of the node's boot clock from the host's, in seconds.
     clock_ahead: AtomicI64,
 }
@@ -40,6 +42,7 @@ impl Node {
             in_user_namespace,
             holder: Mutex::default(),
             disk: Mutex::default(),
+            links: Mutex::default(),
             clock_ahead: AtomicI64::new(0),
         }
     }
@@ -162,6 +165,17 @@ impl Node {
         self.holder().as_ref().map(Holder::pid)
     }
 
+    /// Makes `link` a symbolic link to `path` inside the node, until the node is powered off. The link names the node
+    /// by its pid, so it must not outlive it: the pid's next owner may be a node of another cluster.
+    pub fn expose(&self, path: &str, link: &Path) -> Result<(), Skip> {
+        let pid = self.pid().ok_or_else(|| Skip(format!("{} is off", self.name)))?;
+        let _ = std::fs::remove_file(link);
+        std::os::unix::fs::symlink(format!("/proc/{pid}/root{path}"), link)
+            .map_err(|error| Skip(format!("{}: {error}", link.display())))?;
+        self.links().push(link.to_owned());
+        Ok(())
+    }
+
     /// Mounts a private disk at `mount_point`, now and after every later boot. Requires root.
     pub fn add_disk(&self, mount_point: &str) -> Result<(), Skip> {
         *self.disk() = Some(Disk::create(&self.files, mount_point)?);
@@ -196,6 +210,10 @@ impl Node {
         self.disk.lock().unwrap_or_else(PoisonError::into_inner)
     }
 
+    fn links(&self) -> MutexGuard<'_, Vec<PathBuf>> {
+        self.links.lock().unwrap_or_else(PoisonError::into_inner)
+    }
+
     fn holder(&self) -> MutexGuard<'_, Option<Holder>> {
         self.holder.lock().unwrap_or_else(PoisonError::into_inner)
     }
@@ -219,6 +237,9 @@ impl Node {
     }
 
     pub(crate) fn kill(&self) {
+        for link in self.links().drain(..) {
+            let _ = std::fs::remove_file(link);
+        }
         if let Some(mut holder) = self.holder().take() {
             holder.kill();
         }

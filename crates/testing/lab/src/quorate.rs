@@ -90,10 +90,7 @@ impl Cluster {
         node.run("mkdir", &["-p", "/run/quorate"]).unwrap_or_else(|error| panic!("{}: {error}", node.name()));
         let tool = crate::tool().ok().and_then(Path::to_str).expect("there is a lab, so there is its program");
         let binary = self.binary.to_str().expect("the path of the binary is text");
-        let _ = std::fs::remove_file(self.socket(node));
-        let socket = format!("/proc/{}/root{SOCKET}", node.pid().expect("it was just asked to run something"));
-        std::os::unix::fs::symlink(socket, self.socket(node))
-            .unwrap_or_else(|error| panic!("{}: {error}", node.name()));
+        node.expose(SOCKET, &self.socket(node)).unwrap_or_else(|error| panic!("{error}"));
         let environment = self.environment.iter().map(String::as_str);
         let keep = [tool, "keep", binary, "serve", "--settings", SETTINGS];
         node.spawn("service", &std::iter::once("env").chain(environment).chain(keep).collect::<Vec<_>>());

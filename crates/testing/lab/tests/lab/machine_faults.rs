@@ -35,6 +35,19 @@ fn cut_affects_only_its_nodes_and_traffic_type() {
     assert!(reaches(&lab, "n1", on_heartbeat_network(2)) && tcp_passes(&lab));
 }
 
+/// A link that stayed would lead into whichever process gets the node's pid next.
+#[test]
+fn link_into_a_node_is_removed_at_power_loss() {
+    let Some(lab) = Lab::new_or_skip() else { return };
+    let node = lab.node("n1");
+    let link = node.files().join("link");
+    node.write("/run/private", "inside").unwrap();
+    node.expose("/run/private", &link).unwrap();
+    assert_eq!(std::fs::read_to_string(&link).unwrap(), "inside");
+    lab.power_off("n1");
+    assert!(!link.is_symlink());
+}
+
 #[test]
 fn disk_can_fill_and_hang_and_survives_power_loss() {
     let Some(lab) = root_lab() else { return };
