@@ -24,6 +24,8 @@ has_size() {
 }
 # Does what n3 does with its maps at boot.
 boot_n3() {
+    # A running udevd looks for changed rules only every 3 s, whereas a boot reads them afresh.
+    udevadm control --reload
     rm -rf /run/lvm/pvs_online /run/lvm/vgs_online
     for lun in 0 1 2; do udevadm trigger --action=add --settle "$(readlink -f "$(on_n3 $lun)")"; done
 }
@@ -126,7 +128,7 @@ guest() {
     begin "a LUN holds the volume group of a virtual machine, which a node activates when it boots"
     lvm vgcreate -q guest "$(on_n3 0)" && lvm lvcreate -q -y -L 100M -n root guest && lvm vgchange -q -an guest || fail "there is no volume"
     boot_n3
-    are_active guest-root || fail "udev activates nothing, so this step would show nothing"
+    are_active guest-root || fail "udev has to activate guest-root alone for this step, but active are: $(active_volumes)"
     content=$(stored)
     must group create VM
     [ "$(owner VM)" = n1 ] || must group move VM n1
