@@ -92,8 +92,7 @@ pub struct Consensus {
     loss: Option<LogLoss>,
     has_never_voted: bool,
     ticks: u64,
-    /// Term and last index at the latest transfer of the leadership.
-    last_transfer: (u64, u64),
+    transfer: transfer::Transfer,
     is_leaving: bool,
     pub(crate) extra: ExtraVoterState,
 }
@@ -135,7 +134,7 @@ impl Consensus {
             loss: None,
             has_never_voted: config.has_never_voted,
             ticks: 0,
-            last_transfer: (0, 0),
+            transfer: transfer::Transfer::default(),
             is_leaving: false,
             extra: ExtraVoterState::default(),
         };
@@ -189,11 +188,11 @@ impl Consensus {
             }
             return;
         }
-        if kind == MessageType::MsgRequestPreVote {
-            self.step_pre_vote(message);
-        } else {
+        match kind {
+            MessageType::MsgRequestPreVote => self.step_pre_vote(message),
+            MessageType::MsgRequestVote => self.step_vote(message),
             // An error only means that the engine ignored the message.
-            let _ = self.engine.step(message);
+            _ => drop(self.engine.step(message)),
         }
         self.handle_role_change();
     }

@@ -2,6 +2,7 @@
 
 use crate::host::HostEvent;
 use crate::internal_error::InternalError;
+use crate::leader::health::LeaderFault;
 use cluster_state::command::LogCommand;
 use consensus::io::{Message, Snapshot, WitnessResponse};
 use model::{BootTime, Incarnation, NodeId, Released, Request, VoterId, WallTime};
@@ -117,5 +118,10 @@ pub enum Input {
     /// Transfers leadership to the node `to`.
     TransferLeadership {
         to: NodeId,
+    },
+    /// Transfers leadership to the node `to`, because this leader has a fault.
+    Resign {
+        to: NodeId,
+        fault: LeaderFault,
     },
 }

@@ -322,11 +322,8 @@ impl Node {
                 self.witness_latency.record_response(now.boot, witness, response);
                 self.consensus.handle_witness_response(witness, response);
             }
-            Input::TransferLeadership { to } => {
-                if let Some(next_leader) = self.voter_of(to) {
-                    self.consensus.transfer_leader(next_leader);
-                }
-            }
+            Input::TransferLeadership { to } => self.transfer_leadership_to(to, None),
+            Input::Resign { to, fault } => self.transfer_leadership_to(to, Some(fault)),
         }
     }
 
@@ -579,18 +576,9 @@ impl Node {
         self.report_internal_error(Operation::Snapshot, error);
     }
 
-    fn voter_of(&self, node: NodeId) -> Option<VoterId> {
+    pub(crate) fn voter_of(&self, node: NodeId) -> Option<VoterId> {
         let Voters { voters, learners, outgoing } = &self.status.voters;
         voters.iter().chain(learners).chain(outgoing).find(|voter| voter.node == node).copied()
-    }
-
-    /// Returns the voter that could take over fastest: the one with the longest log among those that are up.
-    pub(crate) fn best_next_leader(&self) -> Option<VoterId> {
-        let is_up = |voter: &VoterId| self.state.active_incarnation(voter.node).is_some();
-        let is_candidate =
-            |voter: &VoterId| *voter != self.me && self.status.voters.voters.contains(voter) && is_up(voter);
-        let others = self.status.progress.iter().filter(|(voter, _)| is_candidate(voter));
-        others.max_by_key(|(_, index)| *index).map(|(voter, _)| *voter)
     }
 }
 

@@ -10,6 +10,7 @@ mod failover;
 mod fencing;
 mod fixture;
 mod ip_addresses;
+mod leadership;
 mod pauses;
 mod postgres;
 mod quorum;

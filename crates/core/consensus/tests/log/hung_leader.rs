@@ -5,7 +5,7 @@ use consensus::io::ExtraVote;
 use model::VoterId;
 
 /// Returns a cluster of two nodes and `extra`, its leader and its follower.
-fn two_nodes_and(extra: VoterId, seed: u64) -> (Cluster, VoterId, VoterId) {
+pub(crate) fn two_nodes_and(extra: VoterId, seed: u64) -> (Cluster, VoterId, VoterId) {
     let (mut cluster, mut founding) = (Cluster::new(&[], seed), voters(&[1, 2]));
     founding.voters.push(extra);
     for node in [1, 2] {

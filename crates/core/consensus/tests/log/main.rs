@@ -10,5 +10,6 @@ mod log_loss;
 mod reads;
 mod replication;
 mod restarts;
+mod slow_successor;
 mod snapshots;
 mod voter_changes;

@@ -6,3 +6,4 @@ pub(crate) mod follower_lag;
 pub mod health;
 pub(crate) mod speculation;
 pub(crate) mod state_comparison;
+mod transfer;

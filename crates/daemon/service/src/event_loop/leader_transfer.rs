@@ -40,6 +40,6 @@ impl EventLoop {
                 );
             }
         }
-        self.node.handle(now, Input::TransferLeadership { to });
+        self.node.handle(now, Input::Resign { to, fault: unfit });
     }
 }

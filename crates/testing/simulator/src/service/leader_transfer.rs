@@ -28,6 +28,6 @@ impl World {
             service.health.choose_next_leader(node, service.node.status(), service.node.state(), |_| None);
         let Some(to) = next_leader else { return };
         self.log(format!("node {node} asks node {to} to lead: {fault:?}"));
-        self.feed(node, Input::TransferLeadership { to });
+        self.feed(node, Input::Resign { to, fault });
     }
 }
