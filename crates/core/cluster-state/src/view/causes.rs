@@ -20,7 +20,7 @@ impl State {
         for event in about.filter(|event| !event.text.is_settings_change()) {
             match event.text.id() {
                 MessageKind::GroupIsOnline { .. }
-                    if causes.get(&event.subject.id).is_some_and(|text| stated(text).is_some()) =>
+                    if causes.get(&event.subject.id).is_some_and(|text| stated(text).is_some() || is_wait(text)) =>
                 {
                     causes.insert(&event.subject.id, &event.text);
                 }
@@ -133,6 +133,24 @@ fn stated(text: &Message) -> Option<GroupState> {
         MessageKind::GroupIsFailed { .. } => Some(GroupState::Failed),
         _ => None,
     }
+}
+
+/// Returns whether a message says why its group has not started yet. Not every end of such a wait has an event.
+fn is_wait(text: &Message) -> bool {
+    matches!(
+        text.id(),
+        MessageKind::GroupDoesNotStartYet { .. }
+            | MessageKind::GroupNotStartedAfterTerminateFailed { .. }
+            | MessageKind::GroupNotStartedAutomatically { .. }
+            | MessageKind::GroupStartIsDelayed { .. }
+            | MessageKind::GroupStaysOffline { .. }
+            | MessageKind::GroupWaitsForConfirmation { .. }
+            | MessageKind::GroupWaitsForMount { .. }
+            | MessageKind::GroupWaitsForNode { .. }
+            | MessageKind::GroupWaitsForReset { .. }
+            | MessageKind::GroupWaitsForTerminate { .. }
+            | MessageKind::GroupWentAndWaits { .. }
+    )
 }
 
 fn is_offline_request(text: &Message) -> bool {

@@ -242,6 +242,7 @@ fn show(world: &World, tokens: &mut Tokens) -> Result<Vec<String>, CaseError> {
         "group" => vec![show_group(world, &tokens.next("a group")?)?],
         "instructions" => super::replicas::show_instructions(world),
         "waiting" => vec![show_waiting(world, &tokens.next("a group")?)?],
+        "reason" => vec![show_reason(world, &tokens.next("a group")?)?],
         "failback" => vec![show_failback(world, &tokens.next("a group")?)?],
         "resource" => vec![show_resource(world, &tokens.next("a resource")?)?],
         "wanted" => show_wanted(world, &tokens.next("a node")?)?,
@@ -306,6 +307,11 @@ fn show_waiting(world: &World, name: &str) -> Result<String, CaseError> {
             format!("waits, because {} [{}], status {bits:#x}", state.describe_wait(&waiting), waiting.rule())
         }
     })
+}
+
+fn show_reason(world: &World, name: &str) -> Result<String, CaseError> {
+    let (group, state) = (world.group(name)?, &world.state);
+    Ok(state.group_cause(group, &state.group_causes(Some(group))))
 }
 
 fn show_failback(world: &World, name: &str) -> Result<String, CaseError> {
