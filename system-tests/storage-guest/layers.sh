@@ -24,10 +24,10 @@ has_size() {
 }
 # Does what n3 does with its maps at boot.
 boot_n3() {
-    # A running udevd looks for changed rules only every 3 s, whereas a boot reads them afresh.
-    udevadm control --reload
     rm -rf /run/lvm/pvs_online /run/lvm/vgs_online
-    for lun in 0 1 2; do udevadm trigger --action=add --settle "$(readlink -f "$(on_n3 $lun)")"; done
+    for lun in 0 1 2; do
+        udevadm trigger --action=add --settle "$(readlink -f "$(on_n3 $lun)")" || fail "udev has not handled LUN $lun"
+    done
 }
 moves_to() {
     must group move DB "$1"
@@ -132,7 +132,11 @@ guest() {
     content=$(stored)
     must group create VM
     [ "$(owner VM)" = n1 ] || must group move VM n1
+    # By itself, udevd looks for changed rules only every 3 s.
+    udevadm control --log-level=debug || fail "udevd does not answer"
     must disk add "$id" --group VM --name lun
+    await 60 "udevd is told to reload its rules" grep -q 'control message (RELOAD)' /q/udevd.log
+    udevadm control --log-level=info || fail "udevd does not answer"
     await 60 "n3 has deactivated it" are_active ""
     boot_n3
     are_active "" || fail "n3 has activated it again"

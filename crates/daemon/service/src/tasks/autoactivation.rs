@@ -7,26 +7,57 @@ use block_device::{DiskOperation, Machine, Stack, udev_rules};
 use cluster_state::State;
 use model::{ResourceId, ResourceState, Version, group_type};
 use os::Durability::Durable;
+use os::Program;
 use resource_schema::VIRTUAL_MACHINE;
 use resource_schema::types::virtual_machine::IMAGE;
 use std::collections::BTreeSet;
 use std::path::Path;
-use std::time::Duration;
+use std::time::{Duration, Instant};
 use std::{fs, io};
 use tokio::task::spawn_blocking;
-use tokio::time::sleep;
+use tokio::time::{sleep, timeout};
 
 /// Disks appear without a change of the cluster state, so this task polls.
 const POLL_INTERVAL: Duration = Duration::from_secs(5);
+/// Least time between two updates of the rules.
+const UPDATE_INTERVAL: Duration = Duration::from_millis(200);
 const DEACTIVATE_TIMEOUT: Duration = Duration::from_secs(30);
+/// After this time, udevd notices changed rules by itself.
+const RELOAD_TIMEOUT: Duration = Duration::from_secs(3);
 
 pub(crate) async fn watch(api: ClientApi) {
+    tokio::join!(api.router.latest.once_current(maintain_rules(&api)), deactivate_foreign_volumes(&api));
+}
+
+/// Below level 3 the cluster cannot activate volumes, so the administrator may rely on the nodes.
+fn manages_volumes(state: &State) -> bool {
+    state.version() >= Version::THIRD
+}
+
+async fn maintain_rules(api: &ClientApi) {
+    let (mut latest, mut warned) = (api.router.latest.clone(), None);
+    loop {
+        let (state, started) = (latest.get().state.clone(), Instant::now());
+        let Ok(updated) = spawn_blocking(move || update_rules(&state, &Machine::default())).await else { return };
+        let warning = updated.err().map(|error| format!("{} cannot be written: {error}", udev_rules::PATH));
+        if let Some(warning) = warning.as_ref().filter(|_| warning != warned) {
+            tracing::warn!("{warning}");
+        }
+        warned = warning;
+        // A large cluster spends at most a small share of its time here.
+        sleep((UPDATE_INTERVAL + started.elapsed() * 20).min(POLL_INTERVAL)).await;
+        if timeout(POLL_INTERVAL, latest.changed()).await == Ok(false) {
+            return;
+        }
+    }
+}
+
+async fn deactivate_foreign_volumes(api: &ClientApi) {
     let mut warned = BTreeSet::new();
     loop {
         sleep(POLL_INTERVAL).await;
         let published = api.router.latest.get();
-        // Below that level the cluster cannot activate volumes, so the administrator may rely on the nodes.
-        if published.state.version() < Version::THIRD {
+        if !manages_volumes(&published.state) {
             continue;
         }
         let (me, state_dir) = (api.me(), api.settings.state_dir.clone());
@@ -41,11 +72,10 @@ pub(crate) async fn watch(api: ClientApi) {
             let mut active: Vec<_> =
                 elsewhere.flat_map(|id| cluster_disks::devices(&machine, &state.disk_ids(id))).collect();
             active.retain(|disk| Stack::on_disks(&machine, std::slice::from_ref(disk)).has_layers());
-            (update_rules(state, &machine), active)
+            active
         };
-        let Ok((updated, active)) = spawn_blocking(inspect).await else { continue };
+        let Ok(active) = spawn_blocking(inspect).await else { continue };
         let mut warnings = BTreeSet::new();
-        warnings.extend(updated.err().map(|error| format!("{} cannot be written: {error}", udev_rules::PATH)));
         for disk in active {
             match cluster_disks::run::<()>(DiskOperation::Deactivate { disk: disk.name }, DEACTIVATE_TIMEOUT).await {
                 Ok(()) => tracing::info!("deactivated the volumes on the disk {}, which another node owns", disk.id),
@@ -73,9 +103,8 @@ fn used_disks(state: &State, machine: &Machine) -> BTreeSet<String> {
 
 /// Touches the file only if it is this cluster's, or if the machine has one of the disks: a test cluster has none.
 fn update_rules(state: &State, machine: &Machine) -> io::Result<()> {
-    let (path, Some(cluster)) = (Path::new(udev_rules::PATH), state.config().cluster.cluster_group) else {
-        return Ok(());
-    };
+    let Some(cluster) = state.config().cluster.cluster_group.filter(|_| manages_volumes(state)) else { return Ok(()) };
+    let path = Path::new(udev_rules::PATH);
     let (ids, signature) = (used_disks(state, machine), format!("# Cluster: {cluster}\n"));
     let (current, desired) = (fs::read_to_string(path).unwrap_or_default(), udev_rules::render(&ids) + &signature);
     let has_disks = || ids.iter().any(|id| !machine.paths_to(id).is_empty());
@@ -83,5 +112,14 @@ fn update_rules(state: &State, machine: &Machine) -> io::Result<()> {
     {
         return Ok(());
     }
-    if ids.is_empty() { fs::remove_file(path) } else { os::file::replace(path, desired.as_bytes(), 0o644, Durable) }
+    match ids.is_empty() {
+        true => fs::remove_file(path)?,
+        false => os::file::replace(path, desired.as_bytes(), 0o644, Durable)?,
+    }
+    // There may be no udevd. One that misses this request uses the old rules for up to 3 s.
+    if let Err(error) = Program::new("udevadm").args(["control", "--reload"]).timeout(RELOAD_TIMEOUT).blocking_output()
+    {
+        tracing::debug!("udevd has not reloaded its rules: {error}");
+    }
+    Ok(())
 }
