@@ -19,7 +19,9 @@ const EXTENSION_TIMEOUTS: u64 = 6;
 pub(super) struct Transfer {
     term: u64,
     last_index: u64,
-    may_extend: bool,
+    started_at: u64,
+    /// See [`Consensus::resign`].
+    is_resigning: bool,
     /// The tick until which the successor may catch up. Repeated requests share it.
     catch_up_deadline: u64,
     /// The tick at which the successor had the whole log, and was told to campaign.
@@ -30,16 +32,19 @@ impl Consensus {
     /// Transfers the leadership, if this node has it. Proposals are refused until `to` has caught up and leads, or
     /// the transfer has timed out. Does nothing while the majority depends on a vote that `to` cannot get.
     pub fn transfer_leader(&mut self, to: VoterId) {
-        self.start_transfer(to, true);
-    }
-
-    /// Like [`Consensus::transfer_leader`], for a successor that may just have died. Its silence is not taken for a
-    /// slow disk, which would delay the failover of its groups.
-    pub fn try_transfer_leader(&mut self, to: VoterId) {
         self.start_transfer(to, false);
     }
 
-    fn start_transfer(&mut self, to: VoterId, may_extend: bool) {
+    /// Like [`Consensus::transfer_leader`], for a leader that gets no responses from a majority. Any successor will do,
+    /// so a transfer in progress goes on. `to` may just have died, so it has to show that it is alive.
+    pub fn resign(&mut self, to: VoterId) {
+        // The transfer of a leader whose disk hangs has no timeout.
+        if self.engine.raft.lead_transferee.is_none() || self.is_disk_hung() {
+            self.start_transfer(to, true);
+        }
+    }
+
+    fn start_transfer(&mut self, to: VoterId, is_resigning: bool) {
         if !self.is_leader() || self.depends_on_extra() || self.engine.raft.lead_transferee == Some(to.as_u64()) {
             return;
         }
@@ -55,7 +60,8 @@ impl Consensus {
         let earlier = Some(self.transfer.catch_up_deadline).filter(|_| self.transfer.term == term);
         let earlier = earlier.filter(|deadline| now < deadline + 2 * extension);
         let catch_up_deadline = earlier.unwrap_or(now + extension);
-        self.transfer = Transfer { term, last_index, may_extend, catch_up_deadline, caught_up_at: None };
+        self.transfer =
+            Transfer { term, last_index, started_at: now, is_resigning, catch_up_deadline, caught_up_at: None };
     }
 
     /// Ticks the engine, and restores a transfer that it abandons too early.
@@ -74,21 +80,21 @@ impl Consensus {
         let Some(progress) = raft.prs().get(successor) else { return false };
         let now = presence.now();
         if progress.matched < raft.raft_log.last_index() {
-            let is_in_time = self.transfer.may_extend && now < self.transfer.catch_up_deadline;
             // A leader whose disk hangs has nothing to gain from giving up.
-            return self.is_disk_hung() || is_in_time && presence.is_present(successor);
+            return self.is_disk_hung() || now < self.transfer.catch_up_deadline && presence.is_present(successor);
         }
         let since = *self.transfer.caught_up_at.get_or_insert(now - 1);
         // A candidate sends nothing until its vote is on disk. One that still responds has ignored the request.
-        let was_present = presence.seen_since(successor, since.saturating_sub(raft.election_timeout() as u64));
+        let silence = if self.transfer.is_resigning { 0 } else { raft.election_timeout() as u64 };
+        let was_present = presence.seen_since(successor, self.transfer.started_at.saturating_sub(silence));
         let has_responded = presence.seen_since(successor, since + 2 * raft.heartbeat_timeout() as u64);
-        self.transfer.may_extend && was_present && !has_responded && now < since + self.extension_ticks()
+        was_present && !has_responded && now < since + self.extension_ticks()
     }
 
     /// Handles a request for a vote. A successor that comes too late deposes this leader and cannot win, so this node
     /// campaigns before any other, and the failed transfer changes nothing.
     pub(super) fn step_vote(&mut self, request: eraftpb::Message) {
-        let has_transferred = self.transfer.may_extend && self.transfer.term == self.current_term();
+        let has_transferred = !self.transfer.is_resigning && self.transfer.term == self.current_term();
         let would_stay = self.is_leader() && has_transferred && !self.yields_to_successor();
         let _ = self.engine.step(request);
         self.handle_role_change();

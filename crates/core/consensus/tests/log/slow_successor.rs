@@ -47,6 +47,25 @@ fn successor_with_a_slow_disk_wins_while_clients_write() {
 }
 
 #[test]
+fn leader_that_asks_slow_nodes_in_turn_is_replaced() {
+    for seed in 0..20 {
+        let (mut cluster, leader, _) = nodes(&[1, 2, 3], seed);
+        let followers: Vec<VoterId> = cluster.nodes.keys().copied().filter(|id| *id != leader).collect();
+        let (term, interval) = (cluster.node(leader).status().term, 5 * ELECTION_TIMEOUT / 3);
+        cluster.wait("a follower leads", |cluster| {
+            let now = cluster.now;
+            if now.is_multiple_of(interval) {
+                cluster.node(leader).log().resign(followers[(now / interval % 2) as usize]);
+            }
+            accepts_a_change(cluster, leader);
+            followers.iter().for_each(|follower| delay_writes(cluster, *follower, 2 * ELECTION_TIMEOUT));
+            cluster.leader().is_some_and(|new| new != leader)
+        });
+        assert!(cluster.node(leader).status().term <= term + 2, "seed {seed}");
+    }
+}
+
+#[test]
 fn repeated_transfers_to_a_hung_node_let_changes_through() {
     let (mut cluster, leader, successor) = nodes(&[1, 2, 3], 6);
     cluster.node(successor).disk_busy_until = u64::MAX;
@@ -83,7 +102,10 @@ fn leader_returns_if_the_successor_campaigns_too_late() {
 #[test]
 fn leader_does_not_wait_for_a_successor_that_is_gone() {
     let transfers: [fn(&mut Cluster, VoterId, VoterId); 3] = [
-        |cluster, leader, successor| cluster.node(leader).log().try_transfer_leader(successor),
+        |cluster, leader, successor| {
+            cluster.run(4);
+            cluster.node(leader).log().resign(successor);
+        },
         |cluster, leader, successor| {
             cluster.node(leader).log().transfer_leader(successor);
             cluster.node(leader).log().report_unreachable(successor);

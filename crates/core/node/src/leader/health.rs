@@ -91,8 +91,8 @@ impl LeaderHealth {
         fault
     }
 
-    /// Chooses the node to take over: the most recently seen voter that is up. Each is tried once before any is tried
-    /// again.
+    /// Chooses the node to take over: the voter that is up and has the longest log, or else was seen last. Each is tried
+    /// once before any is tried again.
     pub fn choose_next_leader(
         &mut self,
         me: NodeId,
@@ -105,7 +105,8 @@ impl LeaderHealth {
             self.tried.clear();
         }
         let untried = candidates.into_iter().filter(|node| !self.tried.contains(node));
-        let next_leader = untried.min_by_key(|node| Reverse(last_seen(*node)))?;
+        let matched = |node| status.progress.iter().find(|(voter, _)| voter.node == node).map(|(_, index)| *index);
+        let next_leader = untried.min_by_key(|node| Reverse((matched(*node), last_seen(*node))))?;
         self.tried.insert(next_leader);
         Some(next_leader)
     }

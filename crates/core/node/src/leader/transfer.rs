@@ -9,8 +9,7 @@ impl Node {
     pub(crate) fn transfer_leadership_to(&mut self, to: NodeId, fault: Option<LeaderFault>) {
         let Some(next_leader) = self.voter_of(to) else { return };
         match fault {
-            // The cause may be that this very node has died.
-            Some(LeaderFault::NoQuorumResponse { .. }) => self.consensus.try_transfer_leader(next_leader),
+            Some(LeaderFault::NoQuorumResponse { .. }) => self.consensus.resign(next_leader),
             Some(LeaderFault::DiskHangs { .. }) | None => self.consensus.transfer_leader(next_leader),
         }
     }
