@@ -7,10 +7,16 @@ use cluster_state::command::{
     ReportStatus, Reports, ResourceCommand, ResourceReport,
 };
 use model::{GroupId, Guid, Incarnation, NodeId, ResourceId, Value};
+use rustix::time::{ClockId, clock_gettime};
 use state_fixture::{apply, joined};
-use std::time::{Duration, Instant};
+use std::time::Duration;
 
 const NODES: u32 = 8;
+
+/// The CPU time that this thread has used. Unlike elapsed time, it does not grow while other programs have the core.
+fn cpu_time() -> Duration {
+    clock_gettime(ClockId::ThreadCPUTime).try_into().expect("CPU time is not negative")
+}
 
 fn guid(kind: u8, number: u32) -> Guid {
     let mut bytes = [0; 16];
@@ -55,13 +61,13 @@ fn cluster(groups: u32) -> State {
 fn node_death_moves_1_000_groups_in_one_entry() {
     let mut state = cluster(1_000);
     assert_eq!(state.assignments(NodeId(1)).len(), 1_001);
-    let started_at = Instant::now();
+    let started_at = cpu_time();
     let (node, incarnation, cause) = (NodeId(1), Incarnation(1), DownCause::LeaseExpired);
     let outcome = apply(
         &mut state,
         LogCommand::Member(MemberCommand::Down { node, incarnation, generation: 0, cause, silent_ms: 0 }),
     );
-    let elapsed = started_at.elapsed();
+    let elapsed = cpu_time() - started_at;
     println!("1000 groups moved in {elapsed:?}");
     assert_eq!(outcome.touched.len(), 1_001);
     assert!(state.assignments(NodeId(1)).is_empty());
@@ -76,7 +82,7 @@ fn command_cost_is_independent_of_cluster_size() {
         let mut state = cluster(groups);
         let mut best = Duration::MAX;
         for number in 0..30 {
-            let started_at = Instant::now();
+            let started_at = cpu_time();
             let target = Some(format!("n{}", 2 + number % (NODES - 1)));
             apply(
                 &mut state,
@@ -87,7 +93,7 @@ fn command_cost_is_independent_of_cluster_size() {
                     parameters: Vec::new(),
                 }),
             );
-            best = best.min(started_at.elapsed());
+            best = best.min(cpu_time() - started_at);
         }
         best
     };
@@ -110,12 +116,12 @@ fn large_anti_affinity_class_adds_little_cost() {
         for _ in 0..3 {
             let mut state = state.clone();
             let (node, incarnation, cause) = (NodeId(1), Incarnation(1), DownCause::LeaseExpired);
-            let started_at = Instant::now();
+            let started_at = cpu_time();
             apply(
                 &mut state,
                 LogCommand::Member(MemberCommand::Down { node, incarnation, generation: 0, cause, silent_ms: 0 }),
             );
-            best = best.min(started_at.elapsed());
+            best = best.min(cpu_time() - started_at);
             assert!(state.assignments(NodeId(1)).is_empty());
         }
         best
