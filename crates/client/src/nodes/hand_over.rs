@@ -7,6 +7,7 @@ use model::{Refusal, Win32Code};
 use proto::MESSAGE_BYTES_MAX;
 use proto::client::cluster_client::ClusterClient;
 use proto::client::{HandOverRequest, LocalStatus};
+use std::sync::atomic::Ordering;
 use std::time::Duration;
 use tokio::time::{Instant, sleep};
 
@@ -20,7 +21,7 @@ impl Client {
     /// service holds its own lease and the cluster has recorded the hand-over.
     ///
     /// A refusal means that the service was not replaced, except for ERROR_CLUSTER_NODE_DOWN (5050): the node restarted
-    /// with a new incarnation, and its groups failed over.
+    /// with a new incarnation, and its groups failed over. After ERROR_TIMEOUT, the hand-over may still complete.
     pub async fn hand_over(&self) -> Result<LocalStatus, Refusal> {
         if self.is_planning() {
             return Err(cannot_be_planned());
@@ -34,6 +35,7 @@ impl Client {
         if let Ok(reply) = request.await {
             decode_reply(reply)?;
         }
+        self.changed.store(true, Ordering::Relaxed);
         let deadline = Instant::now() + SUCCESSOR_TIMEOUT;
         loop {
             if let Ok(now) = self.status().await {

@@ -2,7 +2,7 @@
 
 use crate::Client;
 use crate::connection::rpc;
-use crate::request::plan::cannot_be_planned;
+use crate::request::outcome::OnTimeout;
 use crate::request::{FirstSent, decode_reply};
 use bytes::Bytes;
 use model::flags::{DrainFlags, ResumeFailback};
@@ -98,18 +98,14 @@ impl Client {
         }
     }
 
-    /// Transfers Raft leadership to `node`. No group is moved.
+    /// Transfers Raft leadership to `node`. No group is moved. After ERROR_TIMEOUT, the transfer may still complete.
     pub async fn transfer_leader(&self, node: &str) -> Result<(), Refusal> {
-        if self.is_planning() {
-            return Err(cannot_be_planned());
-        }
         let request = TransferLeaderRequest { node: node.into() };
-        let reply = self
-            .call(|mut rpc| {
-                let request = request.clone();
-                async move { rpc.transfer_leader(request).await }
-            })
-            .await?;
-        decode_reply(reply).map(|_| ())
+        let transfer = |channel| {
+            let request = request.clone();
+            async move { rpc(channel).transfer_leader(request).await }
+        };
+        // Each attempt holds up all changes, so one that has timed out is not repeated.
+        decode_reply(self.change_with("quorate cluster show", OnTimeout::Report, transfer).await?).map(|_| ())
     }
 }

@@ -54,6 +54,13 @@ changed! {
     CreateClusterReply create_cluster_reply
 }
 
+/// What to do when a service answers a change with ERROR_TIMEOUT.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub(crate) enum OnTimeout {
+    Retry,
+    Report,
+}
+
 impl Client {
     /// Retries a change until its outcome is certain. The cluster must be able to recognize a repeated `call` as a
     /// duplicate. `verify_command` is suggested to the user if the outcome remains unknown.
@@ -65,17 +72,31 @@ impl Client {
     where
         F: Future<Output = Result<Response<T>, Status>>,
     {
+        self.change_with(verify_command, OnTimeout::Retry, call).await
+    }
+
+    pub(crate) async fn change_with<T: Changed, F>(
+        &self,
+        verify_command: &str,
+        on_timeout: OnTimeout,
+        call: impl Fn(Channel) -> F,
+    ) -> Result<T, Refusal>
+    where
+        F: Future<Output = Result<Response<T>, Status>>,
+    {
         if self.is_planning() {
             return Err(cannot_be_planned());
         }
         let is_inconclusive = |reply: &T, maybe_delivered| {
-            let is_ambiguous =
-                |code| code == Win32Code::ERROR_TIMEOUT || maybe_delivered && NOT_FORWARDED_CODES.contains(&code);
+            let is_ambiguous = |code| match code {
+                Win32Code::ERROR_TIMEOUT => on_timeout == OnTimeout::Retry,
+                _ => maybe_delivered && NOT_FORWARDED_CODES.contains(&code),
+            };
             reply.refused().is_some_and(is_ambiguous)
         };
         match self.call_with_retries(CallKind::Change, call, is_inconclusive).await {
             Ok(reply) => {
-                if reply.refused().is_none() {
+                if reply.refused().is_none_or(|code| code == Win32Code::ERROR_TIMEOUT) {
                     self.changed.store(true, Ordering::Relaxed);
                 }
                 Ok(reply)

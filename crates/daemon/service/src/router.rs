@@ -142,7 +142,8 @@ impl Router {
             };
             drop(tokio::time::timeout_at(retry_at, transferred).await);
         }
-        let message = format!("{name} did not take the leadership within {} s", TRANSFER_TIMEOUT.as_secs());
+        let seconds = TRANSFER_TIMEOUT.as_secs();
+        let message = format!("{name} did not take the leadership within {seconds} s, but may still do so");
         Err(Refusal::new(Win32Code::ERROR_TIMEOUT, message).next("quorate cluster show"))
     }
 

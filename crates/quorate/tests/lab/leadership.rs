@@ -29,3 +29,22 @@ fn node_with_a_slow_disk_takes_the_leadership_while_clients_write() {
     });
     assert!(transfers.iter().all(Result::is_ok), "{transfers:#?}");
 }
+
+#[test]
+fn transfer_that_times_out_has_an_unknown_outcome() {
+    let _permit = Permit::acquire(1);
+    let Some(lab) = Lab::new_or_skip() else { return };
+    if let Err(why) = lab.node("n3").add_disk(STATE_DIR) {
+        return lab::skip(why.0);
+    }
+    let cluster = Cluster::bootstrap(&lab, Path::new(env!("CARGO_BIN_EXE_quorate"))).unwrap();
+    cluster.transfer_leader(&lab, "n1").unwrap();
+    lab.node("n3").set_disk(DiskCondition::Hung).unwrap();
+    // The client gives up first, and then the service.
+    for timeout in ["1s", "30s"] {
+        let output = cluster.output(&lab, "n2", &["cluster", "transfer-leader", "n3", "--timeout", timeout]).unwrap();
+        let error: serde_json::Value = serde_json::from_slice(&output.stderr).unwrap();
+        assert_eq!((output.status.code(), &error["outcome"]), (Some(4), &"unknown".into()), "{error}");
+    }
+    lab.node("n3").set_disk(DiskCondition::Healthy).unwrap();
+}

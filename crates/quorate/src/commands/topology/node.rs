@@ -172,7 +172,10 @@ async fn join_code(session: &Session<'_>) -> Result<Outcome, Failure> {
 }
 
 async fn hand_over(session: &Session<'_>) -> Result<Outcome, Failure> {
-    let status = session.client.hand_over().await?;
+    let status = session.client.hand_over().await.map_err(|refusal| match session.client.may_have_changed() {
+        true => Failure::from(refusal).after_changes(),
+        false => refusal.into(),
+    })?;
     let sentence = format!(
         "The service on {} now runs version {}; its resources were not interrupted",
         status.node_name, status.version
