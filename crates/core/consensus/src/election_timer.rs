@@ -24,6 +24,12 @@ impl Random {
     }
 }
 
+/// Returns the time that a voter gets for a write that took `write_ticks` elsewhere. A write of any length can span one
+/// tick, and a voter may have to finish another write first.
+fn write_allowance(write_ticks: usize) -> usize {
+    2 * write_ticks.saturating_sub(1)
+}
+
 pub(crate) struct ElectionTimer {
     random: Random,
     min_ticks: usize,
@@ -76,13 +82,18 @@ impl ElectionTimer {
     /// takes. Theirs may be slower, so the time also doubles with each election that has no winner.
     pub(crate) fn vote_written(&mut self) {
         let write_ticks = std::mem::take(&mut self.write_ticks);
-        // A write of any length can span one tick, and a voter may have to finish another write first.
-        let measured = 2 * write_ticks.saturating_sub(1);
+        let measured = write_allowance(write_ticks);
         let doublings = self.leaderless_terms.saturating_sub(QUICK_ELECTIONS).min(u8::BITS);
         let allowance = measured.max(self.min_ticks * ((1 << doublings) - 1)).min(WRITE_ALLOWANCE_TICKS_MAX);
         if self.leaderless_terms > 0 && allowance > 0 {
             self.timeout_ticks += write_ticks + allowance + self.random.below(allowance);
         }
+    }
+
+    /// Gives the other voters as long as a successor needed to write its vote. This node's disk may be much faster, and
+    /// its campaign would depose the successor.
+    pub(crate) fn wait_for_voters(&mut self, write_ticks: usize) {
+        self.timeout_ticks += write_allowance(write_ticks).min(WRITE_ALLOWANCE_TICKS_MAX);
     }
 
     /// Picks a random timeout for the next campaign.

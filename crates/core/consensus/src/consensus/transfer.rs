@@ -96,10 +96,14 @@ impl Consensus {
     pub(super) fn step_vote(&mut self, request: eraftpb::Message) {
         let has_transferred = !self.transfer.is_resigning && self.transfer.term == self.current_term();
         let would_stay = self.is_leader() && has_transferred && !self.yields_to_successor();
+        let asked_at = self.transfer.caught_up_at.filter(|_| self.transfer.term == self.current_term());
+        let successor = self.engine.raft.lead_transferee;
         let _ = self.engine.step(request);
         self.handle_role_change();
         if would_stay && !self.is_leader() && self.engine.raft.vote == INVALID_ID {
             self.election_timer.hasten(0);
+        } else if let Some(asked_at) = asked_at.filter(|_| successor == Some(self.engine.raft.vote)) {
+            self.election_timer.wait_for_voters((self.extra.presence.now() - asked_at) as usize);
         }
     }
 

@@ -66,6 +66,21 @@ fn leader_that_asks_slow_nodes_in_turn_is_replaced() {
 }
 
 #[test]
+fn old_leader_does_not_depose_a_successor_that_waits_for_slow_voters() {
+    for seed in 0..20 {
+        let (mut cluster, leader, successor) = nodes(&[1, 2, 3, 4, 5], seed);
+        let followers: Vec<VoterId> = cluster.nodes.keys().copied().filter(|id| *id != leader).collect();
+        let term = cluster.node(leader).status().term;
+        cluster.node(leader).log().transfer_leader(successor);
+        for _ in 0..40 * ELECTION_TIMEOUT {
+            followers.iter().for_each(|follower| delay_writes(&mut cluster, *follower, 5 * ELECTION_TIMEOUT));
+            cluster.step();
+        }
+        assert_eq!((cluster.leader(), cluster.node(leader).status().term), (Some(successor), term + 1), "seed {seed}");
+    }
+}
+
+#[test]
 fn repeated_transfers_to_a_hung_node_let_changes_through() {
     let (mut cluster, leader, successor) = nodes(&[1, 2, 3], 6);
     cluster.node(successor).disk_busy_until = u64::MAX;
