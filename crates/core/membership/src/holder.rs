@@ -28,7 +28,8 @@ enum State {
     },
     Held {
         until: BootTime,
-        /// Nothing may start until this index is applied (leases 7). Never decreases.
+        /// Commit index of the first grant since the node last had no lease. Nothing may start until it is applied
+        /// (leases 7). Never decreases.
         index: u64,
     },
     /// The lease ended at `since`, and the resources are frozen. A grant may still revive it (leases 27).
@@ -302,9 +303,10 @@ impl Holder {
             self.schedule_next_renewal(now, sent, delay_ms);
         }
         let (until, index) = match self.state {
-            State::Held { until, index } | State::Expired { since: until, index } => {
-                (until.max(granted_until), index.max(grant.commit_index))
-            }
+            // No removal fits between two leases that overlap (leases C7), so the index stays. A node with a slow disk
+            // would never reach the newest one while clients write.
+            State::Held { until, index } => (until.max(granted_until), index),
+            State::Expired { since, index } => (since.max(granted_until), index.max(grant.commit_index)),
             State::NoLease | State::Inherited { .. } | State::Ended => (granted_until, grant.commit_index),
         };
         let next = State::Held { until, index };

@@ -24,7 +24,7 @@ pub(crate) use injected;
 #[cfg(feature = "fault-injection")]
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Default)]
 pub struct InjectedFaults {
-    /// The agent starts resources before it has applied the index of its latest grant (violates leases 7).
+    /// The agent starts resources before it has applied the index of its lease (violates leases 7).
     pub start_before_grant_index: bool,
     /// A node stays in quarantine although no other node is up (violates policies 13.9).
     pub keep_quarantine: bool,

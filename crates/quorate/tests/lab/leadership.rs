@@ -1,43 +1,62 @@
-//! Tests transfers of the leadership between nodes whose disks are slow.
+//! Tests transfers of the leadership and of groups to a node whose disk is slow.
 
 use crate::fixture::Permit;
-use lab::quorate::{Cluster, STATE_DIR};
+use lab::quorate::{Address, Cluster, GROUP, STATE_DIR};
 use lab::{DiskCondition, Lab};
 use std::path::Path;
 use std::sync::atomic::{AtomicBool, Ordering};
 
+/// Starts a cluster in which the disk of n3 can be slowed down. Skips and returns `None` if no such lab can be created.
+fn start_cluster() -> Option<(Lab, Cluster)> {
+    let lab = Lab::new_or_skip()?;
+    if let Err(why) = lab.node("n3").add_disk(STATE_DIR) {
+        lab::skip(why.0);
+        return None;
+    }
+    let cluster = Cluster::bootstrap(&lab, Path::new(env!("CARGO_BIN_EXE_quorate"))).unwrap();
+    Some((lab, cluster))
+}
+
+/// Runs the commands one after the other, while a client writes without a break.
+fn assert_succeed_during_writes(lab: &Lab, cluster: &Cluster, commands: &[&[&str]]) {
+    let is_done = AtomicBool::new(false);
+    let results: Vec<_> = std::thread::scope(|scope| {
+        scope.spawn(|| {
+            for value in (0..).take_while(|_| !is_done.load(Ordering::Relaxed)) {
+                cluster.json(lab, "n2", &["db", "set", "Test", "a", &value.to_string()]).unwrap();
+            }
+        });
+        let results = commands.iter().map(|command| cluster.json(lab, "n2", command).map_err(|why| why.0)).collect();
+        is_done.store(true, Ordering::Relaxed);
+        results
+    });
+    assert!(results.iter().all(Result::is_ok), "{results:#?}");
+}
+
 #[test]
 fn node_with_a_slow_disk_takes_the_leadership_while_clients_write() {
     let _permit = Permit::acquire(1);
-    let Some(lab) = Lab::new_or_skip() else { return };
-    if let Err(why) = lab.node("n3").add_disk(STATE_DIR) {
-        return lab::skip(why.0);
-    }
-    let cluster = Cluster::bootstrap(&lab, Path::new(env!("CARGO_BIN_EXE_quorate"))).unwrap();
+    let Some((lab, cluster)) = start_cluster() else { return };
     lab.node("n3").set_disk(DiskCondition::Slow).unwrap();
-    let is_done = AtomicBool::new(false);
-    let transfers = std::thread::scope(|scope| {
-        scope.spawn(|| {
-            for value in (0..).take_while(|_| !is_done.load(Ordering::Relaxed)) {
-                cluster.json(&lab, "n2", &["db", "set", "Test", "a", &value.to_string()]).unwrap();
-            }
-        });
-        let transfer = |to| cluster.json(&lab, "n2", &["cluster", "transfer-leader", to]).map_err(|why| why.0);
-        let transfers = ["n1", "n3", "n1", "n3", "n1", "n3"].map(transfer);
-        is_done.store(true, Ordering::Relaxed);
-        transfers
-    });
-    assert!(transfers.iter().all(Result::is_ok), "{transfers:#?}");
+    let [to_n1, to_n3] = ["n1", "n3"].map(|to| ["cluster", "transfer-leader", to]);
+    assert_succeed_during_writes(&lab, &cluster, &[&to_n1[..], &to_n3].repeat(3));
+}
+
+#[test]
+fn node_with_a_slow_disk_starts_a_group_while_clients_write() {
+    let _permit = Permit::acquire(1);
+    let Some((lab, cluster)) = start_cluster() else { return };
+    cluster.create_role(&lab, Address::Resource).unwrap();
+    cluster.transfer_leader(&lab, "n1").unwrap();
+    cluster.json(&lab, "n2", &["group", "move", GROUP, "n1"]).unwrap();
+    lab.node("n3").set_disk(DiskCondition::Slow).unwrap();
+    assert_succeed_during_writes(&lab, &cluster, &[&["group", "move", GROUP, "n3"]]);
 }
 
 #[test]
 fn transfer_that_times_out_has_an_unknown_outcome() {
     let _permit = Permit::acquire(1);
-    let Some(lab) = Lab::new_or_skip() else { return };
-    if let Err(why) = lab.node("n3").add_disk(STATE_DIR) {
-        return lab::skip(why.0);
-    }
-    let cluster = Cluster::bootstrap(&lab, Path::new(env!("CARGO_BIN_EXE_quorate"))).unwrap();
+    let Some((lab, cluster)) = start_cluster() else { return };
     cluster.transfer_leader(&lab, "n1").unwrap();
     lab.node("n3").set_disk(DiskCondition::Hung).unwrap();
     // The client gives up first, and then the service.

@@ -41,6 +41,22 @@ fn grant_never_reduces_lease_or_index() {
     assert_eq!(fixture.machine.lease(), held);
 }
 
+/// A node with a slow disk never has the newest index while clients write.
+#[test]
+fn index_rises_only_after_a_gap_between_leases() {
+    let (mut fixture, _) = Fixture::follower();
+    fixture.members.freeze_timeout_ms = 30_000;
+    fixture.send_members();
+    let mut grant_after = |ms, commit_index| {
+        fixture.advance(ms);
+        fixture.receive(2, Message::Grant(Grant { commit_index, ..grant_for(fixture.last_heartbeat()) }));
+        fixture.machine.lease().map(|(_, index)| index)
+    };
+    assert_eq!([grant_after(0, 9), grant_after(L / 2, 20), grant_after(L / 2, 30)], [Some(9); 3]);
+    assert_eq!(grant_after(2 * L, 40), None, "this one answers a probe");
+    assert_eq!(grant_after(10, 50), Some(50));
+}
+
 #[test]
 fn expired_grant_is_ignored() {
     let (mut fixture, heartbeat) = Fixture::follower();

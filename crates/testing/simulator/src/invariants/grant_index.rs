@@ -1,5 +1,5 @@
-//! Leases 7, C4: an agent orders a start only while its lease is held and after it has applied the index of the latest
-//! grant.
+//! Leases 7, C4: an agent orders a start only while its lease is held and after it has applied the index of that
+//! lease.
 
 use super::{Invariant, InvariantError, name_of};
 use crate::fact::{Fact, Scene};
@@ -20,7 +20,7 @@ impl Invariant for GrantIndex {
                 Err(InvariantError(format!("{node} starts {resource:?} after the end of its lease")))
             }
             Some((_, index)) if applied < index => Err(InvariantError(format!(
-                "{node} starts {resource:?} having applied {applied}, while its latest grant was given at {index}"
+                "{node} starts {resource:?} having applied {applied}, while its lease began at {index}"
             ))),
             Some(_) => Ok(()),
         }
