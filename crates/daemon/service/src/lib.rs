@@ -69,6 +69,7 @@ pub use lifecycle::setup::{ResetOutcome, StartOptions, reset};
 pub use name_resolution::hosts_file::forget as forget_names;
 pub use settings::Settings;
 pub use system::logging::LogFormat;
+pub use tasks::lease_outage::LEASE_OUTAGE_FAULT;
 pub use validate::{LEADER_DISK_CHECK, WITNESS_VOTE_CHECK};
 pub use web::{WebSession, certificates, limits as web_limits};
 pub use web_login::Page;

@@ -51,6 +51,7 @@ async fn spawn_state_watchers(api: ClientApi, described: UnboundedReceiver<Descr
     tokio::spawn(tasks::library_notifications::watch(api.clone()));
     tokio::spawn(tasks::log_level::watch(api.router.latest.clone()));
     tokio::spawn(tasks::agent_calls::watch(api.clone()));
+    tokio::spawn(tasks::lease_outage::watch(api.clone()));
     tokio::spawn(tasks::node_loss::watch(api.clone()));
     tokio::spawn(tasks::backups::watch(api.clone()));
     tokio::spawn(tasks::traces::export(api.clone()));

@@ -5,6 +5,7 @@ pub mod agent_calls;
 pub(crate) mod autoactivation;
 pub mod backups;
 pub(crate) mod descriptions;
+pub(crate) mod lease_outage;
 pub(crate) mod library_notifications;
 pub(crate) mod log_level;
 pub(crate) mod node_loss;

@@ -1,7 +1,7 @@
 //! Implements `quorate check`: one line and an exit status, for monitoring systems. Errors are reported in the same
 //! format.
 
-use super::status::{fetch_status, stale_state_reason};
+use super::status::{StaleState, fetch_status};
 use crate::args::Global;
 use crate::args::monitoring::check::Check;
 use crate::connection;
@@ -79,6 +79,7 @@ fn evaluate_cluster(service: StatusView, overview: Overview) -> CheckView {
     let is_up = |node: &&client::NodeView| matches!(node.state(), NodeState::Up | NodeState::Paused);
     let (nodes, up) = (overview.nodes.len(), overview.nodes.iter().filter(is_up).count());
     let online = overview.groups.iter().filter(|group| group.state() == GroupState::Online).count();
+    let status = if overview.has_lease_outage { CheckStatus::Critical } else { CheckStatus::Ok };
     let view = OverviewView::new(service, overview);
     let of_kind = |kind| view.problems.iter().filter(move |problem| problem.kind == kind);
     // Groups that are changing state or only partly online.
@@ -110,16 +111,20 @@ fn evaluate_cluster(service: StatusView, overview: Overview) -> CheckView {
         true => format!("cluster {cluster} has quorum; nodes up: {up} of {nodes}, groups online: {online}"),
         false => format!("cluster {cluster}: {}", problems.join("; ")),
     };
-    CheckView::new(CheckStatus::Ok, text, measures)
+    CheckView::new(status, text, measures)
 }
 
 async fn check_group(client: &Client, name: &str) -> Result<CheckView, Refusal> {
-    let stale = stale_state_reason(client).await?;
+    let stale = StaleState::fetch(client).await?;
     let view = evaluate_group(&client.group(name).await?);
     Ok(match stale {
-        Some(reason) if view.status == CheckStatus::Ok => {
-            let text = format!("{}, but that may be out of date: {reason}", view.text);
-            CheckView { status: CheckStatus::Warning, text, ..view }
+        Some(stale) if view.status == CheckStatus::Ok => {
+            let status = match stale {
+                StaleState::Joining(_) => CheckStatus::Warning,
+                StaleState::LeaseOutage(_) => CheckStatus::Critical,
+            };
+            let text = format!("{}, but that may be out of date: {}", view.text, stale.reason());
+            CheckView { status, text, ..view }
         }
         _ => view,
     })
@@ -154,6 +159,9 @@ fn check_node(service: &StatusView) -> CheckView {
     let (status, text) = match &service.leader {
         _ if !service.member => (CheckStatus::Critical, format!("{name} is not currently a member of the cluster")),
         None => (CheckStatus::Critical, format!("{name} sees no leader with a majority")),
+        Some(_) if service.lease_remaining_ms.is_none() => {
+            (CheckStatus::Critical, format!("{name} has no lease, so it runs no group"))
+        }
         Some(leader) => {
             (CheckStatus::Ok, format!("{name} is a member of cluster {}, led by {leader}", service.cluster_name))
         }

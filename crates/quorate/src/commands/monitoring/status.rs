@@ -60,11 +60,31 @@ fn is_predecessor(node: &NodeView, service: &StatusView) -> bool {
     node.id == service.node_id && !node.incarnation.is_empty() && node.incarnation != service.incarnation
 }
 
-/// Returns why the recorded states may date from before a power loss, if they may. Call it before reading them.
-pub(super) async fn stale_state_reason(client: &Client) -> Result<Option<String>, Refusal> {
-    let service = StatusView::from(client.status().await?);
-    let is_stale = !service.member && client.nodes().await?.iter().any(|node| is_predecessor(node, &service));
-    Ok(is_stale.then(|| format!("node {} is Joining", service.node_name)))
+/// Why groups may not run although the recorded states say so.
+pub(super) enum StaleState {
+    /// The states may date from before a power loss of the named node.
+    Joining(String),
+    /// The description of the health fault that no node gets a lease.
+    LeaseOutage(String),
+}
+
+impl StaleState {
+    /// Call it before reading the states.
+    pub(super) async fn fetch(client: &Client) -> Result<Option<StaleState>, Refusal> {
+        if let Some(fault) = client.health_faults().await?.into_iter().find(|it| it.id == service::LEASE_OUTAGE_FAULT) {
+            return Ok(Some(StaleState::LeaseOutage(fault.description)));
+        }
+        let service = StatusView::from(client.status().await?);
+        let is_stale = !service.member && client.nodes().await?.iter().any(|node| is_predecessor(node, &service));
+        Ok(is_stale.then_some(StaleState::Joining(service.node_name)))
+    }
+
+    pub(super) fn reason(self) -> String {
+        match self {
+            StaleState::Joining(node) => format!("node {node} is Joining"),
+            StaleState::LeaseOutage(description) => description,
+        }
+    }
 }
 
 /// Prints the problems that may soon cause an outage.
@@ -85,14 +105,15 @@ fn failed_check(check: bool, is_healthy: bool) -> Option<Failure> {
 
 async fn fetch_overview(client: &Client) -> Result<Overview, Refusal> {
     let cluster = client.cluster().await?;
-    let faults = client.health_faults().await?.into_iter();
+    let faults = client.health_faults().await?;
     Ok(Overview {
         quorum: cluster.quorum,
         nodes: client.nodes().await?,
         groups: client.groups().await?,
         resources: client.resources().await?,
         rules: client.affinity_rules().await?,
-        faults: faults.map(|it| if it.description.is_empty() { it.id } else { it.description }).collect(),
+        has_lease_outage: faults.iter().any(|it| it.id == service::LEASE_OUTAGE_FAULT),
+        faults: faults.into_iter().map(|it| if it.description.is_empty() { it.id } else { it.description }).collect(),
         replicas: if cluster.functional_level >= model::Version::THIRD.level.into() {
             client.replicas().await?
         } else {

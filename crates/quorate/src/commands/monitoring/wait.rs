@@ -1,7 +1,7 @@
 //! Implements `quorate wait`. It also waits for a cluster that does not answer yet, as after a boot.
 
 use super::events::find_subject;
-use super::status::{fetch_status, stale_state_reason};
+use super::status::{StaleState, fetch_status};
 use crate::commands::Session;
 use crate::exit_status::{Exit, Failure};
 use crate::outcome::Outcome;
@@ -66,7 +66,7 @@ async fn obstacle(
     }
     let on = if let Some(node) = on { Some(client.node(node).await?.name) } else { None };
     let usage = |message: String| Failure::usage(message).next("quorate wait --help");
-    let mut first = stale_state_reason(client).await?;
+    let mut first = StaleState::fetch(client).await?.map(StaleState::reason);
     for object in objects {
         let subject = find_subject(session, object).await?;
         let (states, now, owner) = match subject.kind {

@@ -18,6 +18,8 @@ pub(crate) struct Overview {
     pub(crate) rules: Vec<wire::AffinityRuleView>,
     /// Description of each health fault, or its ID if it has none.
     pub(crate) faults: Vec<String>,
+    /// True if one of the faults says that no node gets a lease.
+    pub(crate) has_lease_outage: bool,
     pub(crate) cluster: wire::ClusterView,
     /// True if there is a leader backed by a majority.
     pub(crate) quorum: bool,
@@ -128,12 +130,13 @@ fn problems(overview: &Overview) -> Vec<Problem> {
         .filter_map(|group| Problem::of_group(group, unhealthy_groups.contains(group.id.as_str())));
     let rules = overview.rules.iter().filter_map(Problem::of_rule);
     let faults = overview.faults.iter().map(|fault| Problem::of_health(fault));
-    nodes
-        .chain(groups)
-        .chain(rules)
-        .chain(faults)
-        .chain(overview.findings.iter().filter_map(Problem::of_finding))
-        .collect()
+    let findings = overview.findings.iter().filter_map(Problem::of_finding);
+    let mut problems: Vec<Problem> = nodes.chain(groups).chain(rules).chain(faults).chain(findings).collect();
+    // The outage causes the other problems, and `check` lists only the first few.
+    if overview.has_lease_outage {
+        problems.sort_by_key(|problem| problem.kind != "health");
+    }
+    problems
 }
 
 impl Problem {
