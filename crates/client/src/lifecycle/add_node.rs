@@ -99,6 +99,13 @@ impl Client {
         let Some(timeout) = wait.to_be_up else { return self.node(&new.name).await };
         course.start(Phase::NodeUp, &new.name)?;
         let up = self.wait_for_node(&new.name, |node| node.state() == NodeState::Up, timeout).await;
+        let up = up.map_err(|refusal| match refusal.code {
+            Win32Code::ERROR_TIMEOUT => {
+                let message = format!("{} was added, but has not joined yet; it needs both TCP and UDP", new.name);
+                Refusal::new(refusal.code, message).next("quorate validate")
+            }
+            _ => refusal,
+        });
         course.ended(Phase::NodeUp, &new.name, up)
     }
 

@@ -70,6 +70,8 @@ pub(crate) struct Holder {
     is_relayed: bool,
     /// Set once the applied state has shown this incarnation as active.
     seen_active: bool,
+    /// One lease after the join. Without a first grant by then, the incarnation probes (leases 30).
+    first_grant_due: BootTime,
     is_isolated: bool,
     /// Arrival time of the last grant, even an empty or a late one (leases 30).
     answered_at: Option<BootTime>,
@@ -100,6 +102,7 @@ impl Holder {
             next_heartbeat: config.started,
             is_relayed: false,
             seen_active: false,
+            first_grant_due: BootTime(u64::MAX),
             is_isolated: false,
             answered_at: None,
             #[cfg(feature = "fault-injection")]
@@ -130,7 +133,13 @@ impl Holder {
 
     /// Returns whether heartbeats must not ask for a lease, because no grant could arrive or none would be given.
     fn must_probe(&self, now: BootTime, delay_ms: u64) -> bool {
-        self.is_isolated || self.is_expired() && self.answered_at.is_none_or(|at| now >= at.plus_ms(delay_ms))
+        let is_overdue = self.is_expired() || self.state == State::NoLease && now >= self.first_grant_due;
+        self.is_isolated || is_overdue && self.answered_at.is_none_or(|at| now >= at.plus_ms(delay_ms))
+    }
+
+    /// Returns whether this incarnation still needs a leader's answer before it may join (leases 10).
+    pub(crate) fn awaits_first_answer(&self) -> bool {
+        self.state == State::NoLease && !self.seen_active && self.answered_at.is_none()
     }
 
     /// Returns whether the last renewal was relayed by a voter.
@@ -183,8 +192,11 @@ impl Holder {
 
     /// Returns true exactly once, when the applied state no longer shows this incarnation as active or isolated
     /// after it did before.
-    pub(crate) fn handle_active(&mut self, now: BootTime, active: bool, is_isolated: bool) -> bool {
+    pub(crate) fn handle_active(&mut self, now: BootTime, active: bool, is_isolated: bool, lease_ms: u64) -> bool {
         let was_isolated = std::mem::replace(&mut self.is_isolated, is_isolated);
+        if active && !self.seen_active {
+            self.first_grant_due = now.plus_ms(lease_ms);
+        }
         if active && !self.seen_active || is_isolated != was_isolated {
             self.seen_active = true;
             self.send_soon(now);

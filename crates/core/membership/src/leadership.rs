@@ -13,7 +13,7 @@ use crate::message::{Grant, Message, RELAY_BATCH_MAX, Round, RoundAck};
 use crate::output::PathPolicy;
 use crate::released::PendingReleases;
 use crate::renewals::{Renewal, Renewals};
-use crate::rounds::{EXTRA, RoundStep, Rounds};
+use crate::rounds::{EXTRA, RoundStep, Rounds, quorum};
 use crate::timing::{ROUND_SPACING_MS, relayed_round_spacing_ms, shared_round_spacing_ms, unresponsive_after_ms};
 use model::{BootTime, Incarnation, NodeId, Released};
 use std::collections::BTreeMap;
@@ -25,6 +25,8 @@ pub(crate) struct Leadership {
     /// No removal is due before this time. Due times only move later unless the members change, so a message from one
     /// node does not require checking all the others.
     none_due_before: BootTime,
+    /// Per voter, the arrival of its last heartbeat with a term below this one.
+    lower_term_heard_at: BTreeMap<NodeId, BootTime>,
 }
 
 /// State outside of the leadership that its decisions depend on.
@@ -59,7 +61,13 @@ pub(crate) enum Action {
 
 impl Leadership {
     pub(crate) fn new(term: u64, members: &Members) -> Leadership {
-        Leadership { term, rounds: Rounds::new(term), grantor: Grantor::new(members), none_due_before: BootTime(0) }
+        Leadership {
+            term,
+            rounds: Rounds::new(term),
+            grantor: Grantor::new(members),
+            none_due_before: BootTime(0),
+            lower_term_heard_at: BTreeMap::new(),
+        }
     }
 
     pub(crate) fn term(&self) -> u64 {
@@ -80,6 +88,25 @@ impl Leadership {
     /// Returns the start time of the latest round that a quorum acknowledged.
     pub(crate) fn quorum_confirmed(&self) -> Option<BootTime> {
         self.rounds.completed_started_at()
+    }
+
+    /// Returns whether a round lacks its quorum only because voters have not yet persisted this term (leases 2).
+    pub(crate) fn awaits_term_writes(&self, now: BootTime, context: &LeaderContext<'_>) -> bool {
+        let is_writing = |voter: &NodeId| {
+            let is_recent = |at: &BootTime| now < at.plus_ms(context.members.lease_ms());
+            self.lower_term_heard_at.get(voter).is_some_and(is_recent) && !self.rounds.has_acked(*voter, 1)
+        };
+        let voters = context.voters();
+        let writing = voters.iter().filter(|voter| is_writing(voter)).count();
+        let acked = voters.iter().filter(|voter| self.rounds.has_acked(**voter, self.rounds.completed() + 1)).count();
+        writing > 0 && writing + acked >= quorum(voters.len())
+    }
+
+    /// Records the persisted term that a heartbeat of a voter reports.
+    pub(crate) fn handle_voter_term(&mut self, now: BootTime, voter: NodeId, term: u64) {
+        if term < self.term {
+            self.lower_term_heard_at.insert(voter, now);
+        }
     }
 
     /// Returns the voters that do not acknowledge rounds. Empty without a witness or second vote, because then no vote

@@ -199,6 +199,13 @@ impl Machine {
         self.leadership.as_ref().and_then(Leadership::quorum_confirmed)
     }
 
+    /// On a leader, returns whether it can expect a quorum once voters with slow disks have persisted its term. Another
+    /// leader would make them write a new one.
+    pub fn awaits_term_writes(&self) -> bool {
+        let context = self.leader_context();
+        self.leadership.as_ref().is_some_and(|leadership| leadership.awaits_term_writes(self.now, &context))
+    }
+
     /// Returns the voters most recently delivered to the machine (leases 11).
     pub fn voters(&self) -> &[NodeId] {
         &self.view.voters
@@ -224,6 +231,9 @@ impl Machine {
         if view.voters != self.view.voters || extra(&view) != extra(&self.view) {
             self.voters_changed = self.now;
         }
+        if view.leader != self.view.leader && self.holder.awaits_first_answer() {
+            self.holder.send_soon(self.now);
+        }
         let term = view.term;
         self.view = view;
         let led_term = self.leadership.as_ref().map(Leadership::term);
@@ -245,9 +255,13 @@ impl Machine {
             self.expire_lease(outputs);
         }
         self.members = Members::new(view);
+        // The route to the leader may be known only now.
+        if self.holder.awaits_first_answer() && self.view.leader.is_some() {
+            self.holder.send_soon(self.now);
+        }
         let active = self.members.is_active(self.me, self.holder.incarnation());
         // The view may have a shorter FreezeTimeout.
-        if self.holder.handle_active(self.now, active, is_isolated)
+        if self.holder.handle_active(self.now, active, is_isolated, self.members.lease_ms_of(self.me))
             || self.holder.handle_time(self.now, self.members.freeze_timeout_ms())
         {
             outputs.push(Output::LeaseEnded);
@@ -344,17 +358,21 @@ impl Machine {
     }
 
     fn handle_grant(&mut self, from: NodeId, grant: &Grant, outputs: &mut Vec<Output>) {
+        let is_first_answer = self.holder.awaits_first_answer() && grant.incarnation == self.holder.incarnation();
         if let Some((until, index)) = self.holder.handle_grant(self.now, grant, self.members.delay_ms()) {
             self.granted_by = Some(from);
             outputs.push(Output::Lease { until, index });
         }
-        if self.holder.is_isolated() {
+        if is_first_answer || self.holder.is_isolated() {
             outputs.push(Output::ProbeAnswered);
         }
     }
 
     fn handle_heartbeat(&mut self, from: NodeId, heartbeat: Heartbeat, outputs: &mut Vec<Output>) {
-        let Heartbeat { incarnation, number, sent, .. } = heartbeat;
+        let Heartbeat { incarnation, number, sent, term, .. } = heartbeat;
+        if let Some(leadership) = self.leadership.as_mut().filter(|_| self.view.voters.contains(&from)) {
+            leadership.handle_voter_term(self.now, from, term);
+        }
         if number != PROBE {
             self.remember_renewal(from, heartbeat, None);
         } else if self.view.leading {
@@ -442,6 +460,11 @@ impl Machine {
             let one_path_suffices = Some(to) == leader || !self.view.voters.contains(&to);
             let over = if one_path_suffices { PathPolicy::One } else { PathPolicy::All };
             outputs.push(Output::Send { to, message: Message::Heartbeat(heartbeat), over });
+        }
+        // The leader answers no renewal of a node that has not joined.
+        if let Some(leader) = self.view.leader.filter(|to| *to != self.me && self.holder.awaits_first_answer()) {
+            let probe = Message::Heartbeat(Heartbeat { number: PROBE, ..heartbeat });
+            outputs.push(Output::Send { to: leader, message: probe, over: PathPolicy::All });
         }
     }
 

@@ -34,7 +34,8 @@ pub enum Output {
     /// This incarnation has ended (state Ended), because its lease expired too long ago or the applied state has
     /// removed it. The shell stops everything and restarts. Emitted once.
     LeaseEnded,
-    /// This node is isolated, and a leader has answered its probe, so it would get a lease if it rejoined (leases 33).
+    /// A leader has answered a probe of this node, which would therefore get a lease if it joined, or rejoined after its
+    /// isolation (leases 10, 33).
     ProbeAnswered,
     /// A message has arrived from a node that is Down. A probe is all that comes from a node that cannot receive.
     HeardFromDown {

@@ -226,6 +226,6 @@ impl Rounds {
 }
 
 /// Returns the size of a majority. With no voters it is one, which can never be reached.
-fn quorum(voters: usize) -> usize {
+pub(crate) fn quorum(voters: usize) -> usize {
     voters / 2 + 1
 }

@@ -64,7 +64,7 @@ pub enum Input {
     },
     /// The lease expired too long ago, which ends this incarnation.
     LeaseEnded,
-    /// This node is isolated, and exchanges datagrams with a leader again (leases 33).
+    /// This node is not a member, and exchanges datagrams with a leader (leases 10, 33).
     ProbeAnswered,
     /// The lease machine has received a message from a node that is Down.
     HeardFromDown {

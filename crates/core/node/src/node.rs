@@ -130,6 +130,8 @@ pub struct Node {
     responses: Vec<(Ticket, ClientResponse)>,
     /// This incarnation has been a member. It ends as soon as the state no longer lists it.
     pub(crate) was_member: bool,
+    /// A leader has answered a probe of this incarnation.
+    has_probe_answer: bool,
     has_proposed_form: bool,
     join_retry_at: BootTime,
     /// Set from the proposal of a tick until the next commit.
@@ -196,6 +198,7 @@ impl Node {
             proposals: Vec::new(),
             responses: Vec::new(),
             was_member: false,
+            has_probe_answer: false,
             has_proposed_form: false,
             join_retry_at: BootTime(0),
             tick_retry_at: None,
@@ -286,7 +289,10 @@ impl Node {
             Input::LinkDown(node) => self.handle_link_down(node),
             Input::Host(event) => self.handle_host(now.boot, event),
             Input::HeardFromDown { node, is_probe } => self.handle_heard_from_down(now.boot, node, is_probe),
-            Input::ProbeAnswered => self.propose_rejoin(),
+            Input::ProbeAnswered => {
+                self.has_probe_answer = true;
+                self.propose_rejoin();
+            }
             Input::Lease { until, index } => self.agent.set_lease(until, index),
             Input::LeaseEnded => self.ended = Some(EndCause::LeaseEnded),
             Input::ProposeDown { silent_ms, term, node, incarnation, generation, restarted, early } => {

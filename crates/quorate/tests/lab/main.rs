@@ -5,6 +5,7 @@
 //! root, or a machine that allows unprivileged user namespaces.
 
 mod address_defence;
+mod blocked_udp;
 mod dns_dhcp;
 mod failover;
 mod fencing;

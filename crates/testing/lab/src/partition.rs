@@ -10,6 +10,8 @@ pub enum Traffic {
     All,
     /// TCP only, as a firewall might; heartbeats still pass.
     Tcp,
+    /// UDP only; the log is still replicated.
+    Udp,
 }
 
 /// Blocks one direction between two nodes, on both networks.
@@ -32,6 +34,7 @@ impl Lab {
             let matched = match traffic {
                 Traffic::All => "",
                 Traffic::Tcp => "meta l4proto tcp ",
+                Traffic::Udp => "meta l4proto udp ",
             };
             for network in ["c", "h"] {
                 let ports = format!("iifname {network}-{from} oifname {network}-{to}");

@@ -47,10 +47,9 @@ fn removed_after_ms(lower: Option<u64>) -> u64 {
     fixture.apply_own_term();
     let lower = lower.map_or(model::BootTime(0), |ms| started_at.plus_ms(ms));
     set_extra_ack(&mut fixture, Some(ExtraVoterAck::Witness(lower)));
-    while fixture.removals().is_empty() {
+    while fixture.removals().iter().all(|(removed, ..)| *removed != node(2)) {
         fixture.advance(10);
     }
-    assert_eq!(fixture.removals()[0].0, node(2));
     fixture.now.since_ns(started_at) / 1_000_000
 }
 

@@ -232,3 +232,18 @@ fn contacts_and_last_quorum_are_tracked() {
     fixture.ack_latest(2);
     assert!(fixture.machine.quorum_confirmed() > Some(confirmed));
 }
+
+#[test]
+fn leader_knows_when_its_quorum_is_still_writing_the_term() {
+    let mut fixture = Fixture::with(5, Default::default());
+    fixture.become_leader(2);
+    fixture.ack_latest(2);
+    assert!(!fixture.machine.awaits_term_writes(), "two of five");
+    fixture.heartbeat(3, 1);
+    assert!(fixture.machine.awaits_term_writes());
+    fixture.advance(L);
+    assert!(!fixture.machine.awaits_term_writes(), "node 3 has fallen silent");
+    fixture.heartbeat(3, 2);
+    fixture.ack_latest(3);
+    assert!(!fixture.machine.awaits_term_writes(), "node 3 has written the term");
+}

@@ -4,6 +4,7 @@ use crate::fixture::{Fixture, L, grant_for, incarnation_of, node, released_messa
 use crate::removal::run_with_node_2;
 use membership::message::{Grant, Message, PROBE, Removed};
 use membership::output::Output;
+use membership::{Config, Machine};
 
 const FREEZE_TIMEOUT_MS: u64 = 30_000;
 
@@ -38,6 +39,33 @@ fn expired_node_renews_only_after_an_answer() {
     let renewal = fixture.last_heartbeat();
     fixture.receive(2, Message::Grant(grant_for(renewal)));
     assert_eq!((fixture.machine.lease(), fixture.ended()), (Some((renewal.sent.plus_ms(L), 9)), 0));
+}
+
+#[test]
+fn member_without_a_first_grant_renews_only_after_an_answer() {
+    let mut fixture = with_freezing();
+    fixture.advance(L - 1);
+    assert_ne!(fixture.last_heartbeat().number, PROBE);
+    fixture.advance(L);
+    answer_probe(&mut fixture);
+    fixture.advance(10);
+    fixture.receive(2, Message::Grant(grant_for(fixture.last_heartbeat())));
+    assert!(fixture.machine.lease().is_some());
+}
+
+#[test]
+fn new_incarnation_probes_the_leader_until_it_answers() {
+    let mut fixture = Fixture::new();
+    fixture.machine = Machine::new(Config::new(node(1), incarnation_of(1), fixture.now));
+    (fixture.members.members[0].active, fixture.view.leader) = (None, Some(node(2)));
+    fixture.send_members();
+    fixture.send_consensus();
+    fixture.advance(5_000);
+    assert!(!fixture.outputs.contains(&Output::ProbeAnswered));
+    answer_probe(&mut fixture);
+    assert_eq!(fixture.outputs.last(), Some(&Output::ProbeAnswered));
+    fixture.advance(300);
+    assert_ne!(fixture.last_heartbeat().number, PROBE);
 }
 
 #[test]

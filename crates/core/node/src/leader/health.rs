@@ -15,6 +15,8 @@ use std::collections::BTreeSet;
 const DISK_TIMEOUT_MS: u64 = 2_000;
 /// Least time without a response after which a leader that is no member steps aside. No lease of its own is at stake.
 const IDLE_SILENCE_MS_MIN: u64 = 4_000;
+/// Longest time that a new leader waits for voters to persist its term. Their disks may hang.
+const TERM_WRITE_TIMEOUT_MS: u64 = 10_000;
 
 /// Observations that the shell collects at each tick.
 pub struct HealthSample {
@@ -26,6 +28,8 @@ pub struct HealthSample {
     pub has_idle_rounds: bool,
     /// Start of the latest lease round that a quorum acknowledged; 0 if there is none yet.
     pub quorum_confirmed: BootTime,
+    /// Enough voters for a quorum are in contact, but some have not yet persisted this leader's term.
+    pub awaits_term_writes: bool,
     /// Submission time of the oldest batch that is not on disk yet.
     pub unwritten_since: Option<BootTime>,
     pub is_behind_a_follower: bool,
@@ -68,6 +72,9 @@ impl LeaderHealth {
             self.rounds_since = Some(sample.now);
         }
         let waited_ms = |from: BootTime| sample.now.since_ns(from) / 1_000_000;
+        if sample.awaits_term_writes && waited_ms(since) < TERM_WRITE_TIMEOUT_MS {
+            self.rounds_since = self.rounds_since.and(Some(sample.now));
+        }
         // Waiting half a lease leaves the other half for the transfer. The leader's own renewal starts a round once per
         // delay.
         let silence_timeout_ms = match sample.is_member {
@@ -145,6 +152,7 @@ mod tests {
             is_member: true,
             has_idle_rounds: true,
             quorum_confirmed: at(confirmed_ms),
+            awaits_term_writes: false,
             unwritten_since: unwritten_ms.map(at),
             is_behind_a_follower: true,
             lease_ms: 1_000,
@@ -161,6 +169,19 @@ mod tests {
         assert_eq!(health.check(&sample(10_501, 3_000, None)), Some(LeaderFault::NoQuorumResponse { silent_ms: 501 }));
         assert_eq!(health.check(&sample(10_900, 3_000, None)), None, "the next node is given its time");
         assert_eq!(health.check(&sample(11_002, 3_000, None)), Some(LeaderFault::NoQuorumResponse { silent_ms: 501 }));
+    }
+
+    #[test]
+    fn new_leader_waits_for_voters_that_write_its_term() {
+        let writing = |now| HealthSample { awaits_term_writes: true, ..sample(now, 0, None) };
+        let mut health = LeaderHealth::default();
+        assert!((10_000..=13_000).step_by(50).all(|now| health.check(&writing(now)).is_none()));
+        assert_eq!(health.check(&sample(13_500, 0, None)), None, "their acknowledgements get the full time");
+        assert_eq!(health.check(&sample(13_501, 0, None)), Some(LeaderFault::NoQuorumResponse { silent_ms: 501 }));
+
+        let mut health = LeaderHealth::default();
+        let resigned_at = (10_000..30_000).step_by(50).find(|now| health.check(&writing(*now)).is_some());
+        assert_eq!(resigned_at, Some(20_500), "a disk that hangs does not hold it for good");
     }
 
     #[test]

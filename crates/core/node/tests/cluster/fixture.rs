@@ -107,6 +107,7 @@ impl Fixture {
     }
 
     pub(crate) fn make_host_ready(&mut self, node: u32) {
+        self.nodes[node as usize - 1].handle(self.now, Input::ProbeAnswered);
         self.nodes[node as usize - 1].handle(self.now, Input::Host(HostEvent::Ready));
     }
 

@@ -3,7 +3,7 @@
 use crate::fixture::Fixture;
 use cluster_state::command::{Command, GroupCommand};
 use model::{GroupId, Guid, NodeId, RequestId, group_type};
-use node::{ClientResponse, Input};
+use node::{ClientResponse, HostEvent, Input};
 
 /// Leases 19: the node's disk hangs, but it is otherwise healthy.
 #[test]
@@ -20,6 +20,18 @@ fn lagging_node_is_not_admitted() {
     assert!(!fixture.is_up(3));
     fixture.last_disk_works = true;
     fixture.advance(2_000);
+    assert!(fixture.is_up(3));
+}
+
+/// Leases 10: the node could get no lease, so groups would wait on it.
+#[test]
+fn node_joins_only_after_an_answer_over_udp() {
+    let mut fixture = Fixture::new();
+    fixture.nodes[2].handle(fixture.now, Input::Host(HostEvent::Ready));
+    fixture.advance(10_000);
+    assert!(!fixture.is_up(3));
+    fixture.nodes[2].handle(fixture.now, Input::ProbeAnswered);
+    fixture.advance(1_000);
     assert!(fixture.is_up(3));
 }
 

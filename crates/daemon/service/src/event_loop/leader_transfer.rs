@@ -13,6 +13,7 @@ impl EventLoop {
             is_member: self.node.is_member(),
             has_idle_rounds: self.node.has_idle_rounds(),
             quorum_confirmed: self.heartbeats.contacts().quorum_confirmed(),
+            awaits_term_writes: self.heartbeats.contacts().awaits_term_writes(),
             unwritten_since: health.unwritten.front().map(|(_, since)| *since),
             is_behind_a_follower: self.node.is_behind_a_follower(),
             lease_ms: health.lease_ms,

@@ -3,6 +3,7 @@
 //! It waits only for its sockets and its clock, never for the disk, `apply` or the event loop.
 
 pub(crate) mod authentication;
+mod contacts;
 pub(crate) mod dedup;
 pub(crate) mod mtu_probe;
 pub(crate) mod path_selector;
@@ -10,6 +11,8 @@ pub(crate) mod raft_beats;
 pub(crate) mod recency;
 pub(crate) mod release_verifier;
 pub(crate) mod split_brain;
+
+pub use contacts::Contacts;
 
 use crate::runtime::event::{Event, EventSender};
 use crate::runtime::instruments::observe_lease_margin;
@@ -29,7 +32,6 @@ use model::{BootTime, Guid, Incarnation, NodeId};
 use node::quorum::split_brain::SplitBrain;
 use path_selector::PathSelector;
 use peer_proto::datagram::{Datagram, decode_datagram, encode_datagram};
-use recency::Recency;
 use release_verifier::{ReleaseVerdict, ReleaseVerifier};
 use resource_host::launch::LeaseSender;
 use rustix::event::{EventfdFlags, PollFd, PollFlags, Timespec, eventfd, poll};
@@ -93,43 +95,6 @@ impl PausedHeartbeats {
 
     pub fn resume(self) {
         drop(self.resume);
-    }
-}
-
-/// Liveness and lease information that the thread shares with the rest of the service.
-#[derive(Default)]
-pub struct Contacts {
-    /// Boot time at which each node was last seen.
-    last_seen: Mutex<BTreeMap<NodeId, BootTime>>,
-    /// The incarnation in each node's latest heartbeat.
-    incarnations: Mutex<BTreeMap<NodeId, Incarnation>>,
-    /// End of this node's lease, 0 before the first one.
-    lease_until: AtomicU64,
-    /// On the leader: start time of the latest round that a quorum answered, or 0 before the first.
-    quorum_confirmed: AtomicU64,
-    recency: Recency,
-}
-
-impl Contacts {
-    pub fn last_seen(&self, node: NodeId) -> Option<BootTime> {
-        self.last_seen.lock().expect("no thread panics with it").get(&node).copied()
-    }
-
-    pub fn incarnation(&self, node: NodeId) -> Option<Incarnation> {
-        self.incarnations.lock().expect("no thread panics with it").get(&node).copied()
-    }
-
-    pub fn lease_until(&self) -> BootTime {
-        BootTime(self.lease_until.load(Ordering::Relaxed))
-    }
-
-    /// Returns whether a state applied up to this index is at most one lease out of date.
-    pub fn is_recent(&self, applied: u64) -> bool {
-        self.recency.covers(boot_time(), applied)
-    }
-
-    pub fn quorum_confirmed(&self) -> BootTime {
-        BootTime(self.quorum_confirmed.load(Ordering::Relaxed))
     }
 }
 
@@ -359,6 +324,7 @@ impl HeartbeatThread {
             }
             let confirmed = self.machine.quorum_confirmed().unwrap_or(BootTime(0));
             self.shared.contacts.quorum_confirmed.store(confirmed.0, Ordering::Relaxed);
+            self.shared.contacts.awaits_term_writes.store(self.machine.awaits_term_writes(), Ordering::Relaxed);
             if let Some((index, until)) = self.machine.confirmed_index() {
                 self.shared.contacts.recency.record(boot_time(), index, until);
             }
@@ -545,7 +511,10 @@ impl HeartbeatThread {
                     early,
                 });
             }
-            Output::ProbeAnswered => self.events.input(node::Input::ProbeAnswered),
+            Output::ProbeAnswered => {
+                self.shared.contacts.has_probe_answer.store(true, Ordering::Relaxed);
+                self.events.input(node::Input::ProbeAnswered);
+            }
             Output::HeardFromDown { node, is_probe } => {
                 self.events.input(node::Input::HeardFromDown { node, is_probe })
             }

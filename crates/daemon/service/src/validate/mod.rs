@@ -9,6 +9,7 @@ mod compatibility;
 mod degraded;
 mod domains;
 mod fencing;
+mod heartbeats;
 mod hourly;
 mod leader;
 mod leftovers;
@@ -84,6 +85,7 @@ impl ClientApi {
     /// they change while a result is reused.
     async fn with_losses(&self, mut reply: ValidateReply) -> ValidateReply {
         let published = self.router.latest.get();
+        reply.findings.retain(|finding| !heartbeats::is_outdated(finding, &published.state));
         let losses = self.foresight.losses(&published.state).await;
         reply.findings.extend(planner::findings(&published.state, &losses));
         reply.findings.extend(fencing::of_cluster(&published.state));
@@ -106,6 +108,7 @@ impl ClientApi {
             );
             reply.findings.extend(missing.into_iter().chain(incompatible));
             reply.findings.extend(fencing::of_this_node(&published, self.me()));
+            reply.findings.extend(heartbeats::of_this_node(self, &published));
             reply.findings.extend(domains::findings(&published.state, self.me()).await);
             let failed =
                 |text| finding(Severity::Warning, &self.settings.node_name, "backup", text, "quorate validate");

@@ -18,6 +18,7 @@ impl World {
             is_member: service.node.is_member(),
             has_idle_rounds: service.node.has_idle_rounds(),
             quorum_confirmed: service.lease_machine.quorum_confirmed().unwrap_or(BootTime(0)),
+            awaits_term_writes: service.lease_machine.awaits_term_writes(),
             unwritten_since,
             is_behind_a_follower: service.node.is_behind_a_follower(),
             lease_ms: members.lease_ms,

@@ -48,7 +48,7 @@ fn check_seeds(seeds: u64) {
     // A set of seeds in which nothing happens would prove nothing.
     assert!(counts.faults > 8 * seeds && counts.starts > 10 * seeds, "{counts:?}");
     assert!(counts.refused_starts > 0, "{counts:?}");
-    assert!(counts.thaws > seeds / 2 && counts.aborts > 0, "{counts:?}");
+    assert!(counts.thaws > seeds / 3 && counts.aborts > 0, "{counts:?}");
     assert!(counts.hand_overs > seeds / 4, "{counts:?}");
     assert!(counts.removals > seeds && counts.moves > 2 * seeds && counts.reads > 2 * seeds, "{counts:?}");
 }

@@ -1,0 +1,56 @@
+//! Liveness and lease information that the heartbeat thread shares with the rest of the service.
+
+use super::recency::Recency;
+use crate::system::clock::boot_time;
+use model::{BootTime, Incarnation, NodeId};
+use std::collections::BTreeMap;
+use std::sync::Mutex;
+use std::sync::atomic::{AtomicBool, AtomicU64, Ordering};
+
+#[derive(Default)]
+pub struct Contacts {
+    /// Boot time at which each node was last seen.
+    pub(super) last_seen: Mutex<BTreeMap<NodeId, BootTime>>,
+    /// The incarnation in each node's latest heartbeat.
+    pub(super) incarnations: Mutex<BTreeMap<NodeId, Incarnation>>,
+    /// End of this node's lease, 0 before the first one.
+    pub(super) lease_until: AtomicU64,
+    /// On the leader: start time of the latest round that a quorum answered, or 0 before the first.
+    pub(super) quorum_confirmed: AtomicU64,
+    /// See [`membership::Machine::awaits_term_writes`].
+    pub(super) awaits_term_writes: AtomicBool,
+    pub(super) has_probe_answer: AtomicBool,
+    pub(super) recency: Recency,
+}
+
+impl Contacts {
+    pub fn last_seen(&self, node: NodeId) -> Option<BootTime> {
+        self.last_seen.lock().expect("no thread panics with it").get(&node).copied()
+    }
+
+    pub fn incarnation(&self, node: NodeId) -> Option<Incarnation> {
+        self.incarnations.lock().expect("no thread panics with it").get(&node).copied()
+    }
+
+    pub fn lease_until(&self) -> BootTime {
+        BootTime(self.lease_until.load(Ordering::Relaxed))
+    }
+
+    /// Returns whether a state applied up to this index is at most one lease out of date.
+    pub fn is_recent(&self, applied: u64) -> bool {
+        self.recency.covers(boot_time(), applied)
+    }
+
+    pub fn quorum_confirmed(&self) -> BootTime {
+        BootTime(self.quorum_confirmed.load(Ordering::Relaxed))
+    }
+
+    pub fn awaits_term_writes(&self) -> bool {
+        self.awaits_term_writes.load(Ordering::Relaxed)
+    }
+
+    /// Returns whether a leader has ever answered this program over UDP.
+    pub fn has_reached_a_leader(&self) -> bool {
+        self.has_probe_answer.load(Ordering::Relaxed) || self.lease_until() > BootTime(0)
+    }
+}
