@@ -261,7 +261,11 @@ pub(crate) async fn node_up(session: &Session<'_>, node: &str) -> Result<client:
     };
     let waited = session.client.wait_for_node(node, until, session.global.timeout).await;
     progress.finish();
-    waited.map_err(|refusal| timed_out(refusal, "Node", node, "come up"))
+    waited.map_err(|refusal| match refusal.code {
+        // A new node has no events to explain it. The usual cause is a firewall that drops UDP.
+        Win32Code::ERROR_TIMEOUT => timed_out(refusal, "Node", node, "come up").next("quorate validate"),
+        _ => refusal.into(),
+    })
 }
 
 // Values of NodeDrainStatus.

@@ -69,6 +69,12 @@ impl Node {
         }
     }
 
+    /// Returns whether this node may expect a lease after its join (leases 10). Programs below functional level 3 answer
+    /// no probes.
+    pub fn can_get_lease(&self) -> bool {
+        self.has_probe_answer || self.is_leader() || self.state.version() < Version::THIRD
+    }
+
     /// Queues the node's own proposals: forming the cluster, joining, ticks and changes of voters.
     pub(super) fn drive(&mut self, now: Now) {
         if self.is_leader() && self.status.own_term_committed {
@@ -79,9 +85,7 @@ impl Node {
         let active = self.state.active_incarnation(self.me.node);
         let is_kept_out = self.state.is_kept_out_by_quarantine(self.me.node)
             || injected!(self.faults.keep_quarantine) && self.state.quarantine_of(self.me.node).is_some();
-        // Leases 10. Programs below functional level 3 answer no probes.
-        let can_get_lease = self.has_probe_answer || self.is_leader() || self.state.version() < Version::THIRD;
-        let is_blocked = is_kept_out || self.is_catching_up() || !can_get_lease;
+        let is_blocked = is_kept_out || self.is_catching_up() || !self.can_get_lease();
         let may_join =
             self.state.is_formed() && active.is_none() && !is_blocked && !self.was_member && self.ended.is_none();
         if !may_join || !self.agent.host_ready() {

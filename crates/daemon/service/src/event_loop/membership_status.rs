@@ -105,6 +105,8 @@ impl EventLoop {
             "`terminate` keeps failing for a resource of its previous incarnation"
         } else if self.loop_state.health.release.is_some() {
             "its resource host has released everything and stopped"
+        } else if !self.node.can_get_lease() {
+            "the leader does not answer its heartbeats; check that the firewall lets UDP pass"
         } else {
             "it has asked to join, and the cluster has not admitted it yet"
         }

@@ -213,9 +213,12 @@ impl Machine {
 
     async fn check_path_mtu(&self) -> Vec<Finding> {
         let Some((from, instance)) = self.from else { return Vec::new() };
+        // A silent node takes 2 s, so probes in turn would outlast the timeout of a validation.
+        let probe = |address: String| tokio::spawn(async move { mtu_probe::probe_mtu(&address, from, instance).await });
+        let probes: Vec<_> = self.others.iter().map(|(node, address)| (node, probe(address.clone()))).collect();
         let mut findings = Vec::new();
-        for (node, address) in &self.others {
-            if let Ok(Some(size)) = mtu_probe::probe_mtu(address, from, instance).await {
+        for (node, probe) in probes {
+            if let Ok(Ok(Some(size))) = probe.await {
                 let text = format!(
                     "packets of {size} bytes do not arrive at {node}, small ones do: set the same MTU everywhere"
                 );
