@@ -15,6 +15,9 @@ const BEHIND_MS: u64 = 5_000;
 const CAUGHT_UP_MS: u64 = 1_000;
 /// Replaces `CAUGHT_UP_MS` in large clusters, where most nodes rarely send messages while the log is idle.
 const LARGE_CLUSTER_CAUGHT_UP_MS: u64 = 3_000;
+/// A node whose disk is slow, but makes progress, may join with this much lag. It is below `BEHIND_MS`, so that the node
+/// is not removed again at once.
+const JOIN_LAG_MS_MAX: u64 = 4_000;
 /// Longest normal gap between two updates. Time beyond it is a stall of the leader, and does not count against the
 /// followers.
 const UPDATE_GAP_MS_MAX: u64 = 250;
@@ -86,9 +89,21 @@ impl LagTracker {
 
     /// Returns true if the node has nearly all committed entries, or is not a follower of this leader.
     pub(crate) fn has_caught_up(&self, node: NodeId) -> bool {
+        self.followers.get(&node).is_none_or(|follower| follower.caught_up_at.is_some_and(|at| self.is_recent(at)))
+    }
+
+    /// Returns true if the node has just reached its target, and did so fast enough to stay a member. While clients
+    /// write, a node with a slow disk never catches up.
+    pub(crate) fn may_join(&self, node: NodeId) -> bool {
+        self.followers.get(&node).is_none_or(|follower| {
+            self.is_recent(follower.target_set_at)
+                && follower.caught_up_at.is_some_and(|at| self.updated_at < at.plus_ms(JOIN_LAG_MS_MAX))
+        })
+    }
+
+    fn is_recent(&self, at: BootTime) -> bool {
         let caught_up_ms = if self.followers.len() > VOTERS_MAX { LARGE_CLUSTER_CAUGHT_UP_MS } else { CAUGHT_UP_MS };
-        let recent = |at: BootTime| self.updated_at < at.plus_ms(caught_up_ms);
-        self.followers.get(&node).is_none_or(|follower| follower.caught_up_at.is_some_and(recent))
+        self.updated_at < at.plus_ms(caught_up_ms)
     }
 
     /// Returns true if the node has lacked committed entries, or has not responded, for too long.
@@ -200,6 +215,28 @@ mod tests {
             assert!(!fixture.is_lagging());
         }
         assert!(fixture.has_caught_up());
+    }
+
+    #[test]
+    fn slow_follower_of_busy_leader_may_join_if_it_could_stay() {
+        for (write_ms, is_admitted) in [(1_000, true), (1_500, true), (1_900, true), (2_200, false), (60_000, false)] {
+            let mut fixture = Fixture::new();
+            let (mut writing, mut may_join) = (10, false);
+            for ms in (100..=30_000).step_by(100) {
+                fixture.status.commit_index += 1;
+                if ms % write_ms == 0 {
+                    // Each write misses the entry that arrives just after it began.
+                    fixture.status.progress = vec![(OTHER, writing)];
+                    writing = fixture.status.commit_index - 1;
+                }
+                fixture.advance(100, true);
+                if ms > 10_000 {
+                    assert!(!fixture.has_caught_up());
+                    may_join |= fixture.lag.may_join(OTHER.node);
+                }
+            }
+            assert_eq!(may_join, is_admitted, "{write_ms} ms");
+        }
     }
 
     #[test]

@@ -163,10 +163,10 @@ impl Node {
 
     pub(super) fn flush_proposals(&mut self, now: Now, effects: &mut Effects) {
         for command in std::mem::take(&mut self.proposals) {
-            // Drop the join of a lagging node. It retries, and is admitted once it has caught up (leases 19).
+            // Drop the join of a lagging node. It retries, and is admitted once it keeps up (leases 19).
             let is_premature = match &command {
                 LogCommand::Member(MemberCommand::Join { node, .. } | MemberCommand::Rejoin(Rejoin { node, .. })) => {
-                    !self.lag.has_caught_up(*node)
+                    !self.lag.may_join(*node)
                 }
                 _ => false,
             };

@@ -108,7 +108,7 @@ impl EventLoop {
         } else if !self.node.can_get_lease() {
             "the leader does not answer its heartbeats; check that the firewall lets UDP pass"
         } else {
-            "it has asked to join, and the cluster has not admitted it yet"
+            "it has asked to join, and is admitted once it keeps up with the log; check its disk, and TCP between the nodes"
         }
     }
 }

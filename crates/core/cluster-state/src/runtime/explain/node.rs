@@ -118,7 +118,7 @@ impl State {
             runtime.incarnation.is_none() && !self.is_kept_out_by_quarantine(id) && runtime.unterminated.is_empty();
         let joins = may_join.then(|| {
             Statement::new(
-                "It joins automatically once its service is running: run `systemctl start quorate` there; `journalctl -u quorate` shows why it stopped. If it is running, `quorate validate` checks its connections.",
+                "It joins automatically once its service is running: run `systemctl start quorate` there; `journalctl -u quorate` shows why it stopped. If it is running, `quorate validate` checks its connections and its disk.",
             )
         });
         let back = (drained > 0).then(|| {
