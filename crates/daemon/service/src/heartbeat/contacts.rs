@@ -19,7 +19,6 @@ pub struct Contacts {
     pub(super) quorum_confirmed: AtomicU64,
     /// See [`membership::Machine::awaits_term_writes`].
     pub(super) awaits_term_writes: AtomicBool,
-    pub(super) has_probe_answer: AtomicBool,
     pub(super) recency: Recency,
 }
 
@@ -47,10 +46,5 @@ impl Contacts {
 
     pub fn awaits_term_writes(&self) -> bool {
         self.awaits_term_writes.load(Ordering::Relaxed)
-    }
-
-    /// Returns whether a leader has ever answered this program over UDP.
-    pub fn has_reached_a_leader(&self) -> bool {
-        self.has_probe_answer.load(Ordering::Relaxed) || self.lease_until() > BootTime(0)
     }
 }

@@ -511,10 +511,7 @@ impl HeartbeatThread {
                     early,
                 });
             }
-            Output::ProbeAnswered => {
-                self.shared.contacts.has_probe_answer.store(true, Ordering::Relaxed);
-                self.events.input(node::Input::ProbeAnswered);
-            }
+            Output::ProbeAnswered => self.events.input(node::Input::ProbeAnswered),
             Output::HeardFromDown { node, is_probe } => {
                 self.events.input(node::Input::HeardFromDown { node, is_probe })
             }

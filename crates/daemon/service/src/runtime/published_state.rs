@@ -25,6 +25,8 @@ pub struct PublishedState {
     pub is_current: bool,
     /// The node's lease has expired, and its resources are frozen.
     pub is_frozen: bool,
+    /// See [`Node::can_get_lease`].
+    pub can_get_lease: bool,
     /// This node's resource host, which the state knows only from functional level 4 on.
     pub host: Option<HostInfo>,
 }
@@ -35,6 +37,7 @@ impl PublishedState {
             handing_over: node.is_handing_over(),
             is_current: node.is_current(),
             is_frozen: node.is_frozen(),
+            can_get_lease: node.can_get_lease(),
             host: node.host_info(),
             ..PublishedState::new(node.state().clone(), node.status().clone())
         }
@@ -48,6 +51,7 @@ impl PublishedState {
             is_stopping: false,
             is_current: true,
             is_frozen: false,
+            can_get_lease: true,
             host: None,
         }
     }
@@ -125,6 +129,7 @@ impl Publisher {
             && last.handing_over == node.is_handing_over()
             && last.is_current == node.is_current()
             && last.is_frozen == node.is_frozen()
+            && last.can_get_lease == node.can_get_lease()
             && last.host == node.host_info()
     }
 

@@ -6,7 +6,7 @@ use crate::runtime::display::node_name;
 use crate::runtime::published_state::PublishedState;
 use crate::system::clock::boot_time;
 use cluster_state::State;
-use model::{NodeId, Version};
+use model::{BootTime, NodeId};
 use proto::client::{Finding, Severity};
 
 const CHECK: &str = "heartbeats";
@@ -14,14 +14,16 @@ const CHECK: &str = "heartbeats";
 const STARTUP_MS: u64 = 2_000;
 
 pub(super) fn of_this_node(api: &ClientApi, published: &PublishedState) -> Option<Finding> {
-    if api.contacts.has_reached_a_leader() || boot_time() < api.started.plus_ms(STARTUP_MS) {
+    // The successor in a hand-over gets its lease without a probe.
+    let has_had_lease = api.contacts.lease_until() > BootTime(0);
+    if published.can_get_lease || has_had_lease || boot_time() < api.started.plus_ms(STARTUP_MS) {
         return None;
     }
     let state = &published.state;
     let is_only_connected =
         |node: &NodeId| api.router.forwarder.is_connected(*node) && api.contacts.last_seen(*node).is_none();
     let peer = match published.status.leader {
-        Some(leader) => Some(leader.node).filter(|node| *node != api.me() && state.version() >= Version::THIRD),
+        Some(leader) => Some(leader.node),
         // In a large cluster, the log's own heartbeats are datagrams too, so the node may know no leader.
         None => state.config().nodes.keys().copied().filter(|node| *node != api.me()).find(is_only_connected),
     };
