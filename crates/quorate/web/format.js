@@ -1,6 +1,6 @@
 // Formatting of states, times and values.
 
-import { isQuorumLost } from './state.js';
+import { isStateStale } from './state.js';
 import { h } from './vendor/preact.js';
 
 /** The tone of a state, which gives it a colour and a sign. @type {Record<string, string>} */
@@ -38,8 +38,8 @@ export const tone = state => TONES[state] ?? 'bad';
 /** The state is always written out, never shown by colour alone. @param {string} name */
 export const badge = name => h('span', { class: `state ${tone(name)}` }, name);
 
-/** The state of a group or resource. Without quorum, it may have stopped or moved since. @param {string} name */
-export const workloadBadge = name => (isQuorumLost() ? h('span', { class: 'state off' }, `was ${name}`) : badge(name));
+/** The state of a group or resource. A stale state is shown in the past tense. @param {string} name */
+export const workloadBadge = name => (isStateStale() ? h('span', { class: 'state off' }, `was ${name}`) : badge(name));
 
 /**
  * One line for all nodes with the same state and reason.

@@ -65,7 +65,7 @@ export function Layout() {
     return [
         h('a', { class: 'skip', href: '#main', onClick: toMain }, 'Skip to the content'),
         header(search, setSearch),
-        outage ? outageBanner(outage) : isQuorumLost() && noQuorumBanner(),
+        outage ? outageBanner(outage) : isQuorumLost() ? noQuorumBanner() : cluster.leaseOutage && noLeasesBanner(),
         h(
             'div',
             { class: route.name ? 'columns with-panel' : 'columns' },
@@ -132,4 +132,12 @@ const noQuorumBanner = () =>
         h('strong', null, `${cluster.service?.node} has no quorum. `),
         'This page shows its last known state, and cannot change anything. Start or reconnect the missing nodes, or see ',
         h('code', null, 'quorate quorum --help'),
+    );
+
+const noLeasesBanner = () =>
+    h(
+        'p',
+        { class: 'outage', role: 'alert' },
+        h('strong', null, 'No node gets a lease, so no group runs. '),
+        'Check that UDP passes between the nodes.',
     );

@@ -16,6 +16,8 @@ class Cluster {
     events = [];
     /** @type {QuorumView | null} */
     quorum = null;
+    /** Whether no node gets a lease. */
+    leaseOutage = false;
     /** Problems that belong to neither a group nor a node. @type {Problem[]} */
     problems = [];
     /** Lost redundancy, which validation has found. @type {Problem[]} */
@@ -77,6 +79,7 @@ export function applyUpdate(update) {
     if (update.name && incoming.service) incoming.service.cluster = update.name;
     if (update.access && incoming.service) incoming.service.access = update.access;
     incoming.quorum = update.quorum ?? incoming.quorum;
+    incoming.leaseOutage = update.lease_outage ?? incoming.leaseOutage;
     incoming.problems = update.problems ?? incoming.problems;
     incoming.degraded = update.degraded ?? incoming.degraded;
     incoming.networks = update.networks ?? incoming.networks;
@@ -137,6 +140,9 @@ export const findNode = name =>
     [...cluster.nodes.values()].find(node => node.name === name || String(node.id) === name);
 
 export const isQuorumLost = () => cluster.quorum?.quorum === false;
+
+/** Whether groups may have stopped or moved without the state showing it. */
+export const isStateStale = () => isQuorumLost() || cluster.leaseOutage;
 
 /** What is wrong, the most important first. Empty until the whole cluster is known. */
 export function allProblems() {

@@ -40,6 +40,7 @@ interface Update {
     gone?: string[];
     events?: EventView[];
     quorum?: QuorumView;
+    lease_outage?: boolean;
     problems?: Problem[];
     degraded?: Problem[];
     name?: string;

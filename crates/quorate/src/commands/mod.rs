@@ -12,6 +12,7 @@ mod properties;
 mod search;
 mod secret;
 mod several;
+mod stale_warning;
 pub(crate) mod storage;
 pub(crate) mod topology;
 mod web;
@@ -31,7 +32,6 @@ use crate::connection;
 use crate::exit_status::Failure;
 use crate::outcome::Outcome;
 use crate::output::Output;
-use crate::render;
 use client::{Client, Refusal, Reply};
 use model::{Guid, Win32Code};
 pub(crate) use plan::PlanSlot;
@@ -69,7 +69,7 @@ pub(crate) fn run(command: Command, global: &Global, output: &Output) -> Result<
         let client = planner.client();
         let (global, output) = planner.command_context();
         let session = Session { client, output, global };
-        session.warn_if_stale(&command).await;
+        stale_warning::print(&session, &command).await?;
         let result = tokio::select! {
             result = Box::pin(dispatch(&session, command)) => result,
             () = output.closed() => Ok(Outcome::default()),
@@ -210,18 +210,6 @@ impl IntoReply for Reply {
 }
 
 impl Session<'_> {
-    /// Prints a warning above `--local` output if the node has no quorum. `status` prints its own.
-    async fn warn_if_stale(&self, command: &Command) {
-        if !self.global.local || self.output.is_json() || matches!(command, Command::Status { .. }) {
-            return;
-        }
-        if let Ok(cluster) = self.client.cluster().await
-            && !cluster.quorum
-        {
-            self.output.print_line(&render::no_quorum_line(&cluster.time));
-        }
-    }
-
     /// For a step outside the cluster's state, which no dry run can simulate. With `--plan`, adds its description to the
     /// plan and returns true; the caller then skips the step.
     pub(crate) fn describe_if_planning(&self, description: String) -> bool {

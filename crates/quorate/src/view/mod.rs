@@ -20,7 +20,7 @@ pub(crate) use monitoring::check::{CheckStatus, CheckView, Measure};
 pub(crate) use monitoring::event::EventView;
 pub(crate) use monitoring::explain::{EventKindView, ExplanationView, StatementView};
 pub(crate) use monitoring::health::{FindingView, HealthFaultView};
-pub(crate) use monitoring::overview::{Held, Overview, OverviewView, Problem, is_additional_finding};
+pub(crate) use monitoring::overview::{Held, Overview, OverviewView, Problem, is_additional_finding, lease_outage};
 pub(crate) use plan::{LossView, PlanView, PlannedGroupView};
 pub(crate) use property::{DecodedProperty, PropertyView, value_json};
 pub(crate) use storage::disk::{DiskView, FileSystemView};

@@ -4,12 +4,12 @@
 //! Keys of a line: `service` (starts the stream; the whole state follows); `nodes`, `groups` and `events` (new or
 //! changed items); `gone` and `gone_nodes` (IDs of deleted groups and nodes); `quorum`, `problems`, `networks`,
 //! `interfaces`, `degraded` and `findings` (each whole); `name` (of the cluster); `complete` (ends the initial state);
-//! `access` (the user's rights); `heartbeat`.
+//! `access` (the user's rights); `lease_outage` (true while no node gets a lease); `heartbeat`.
 
 use crate::exit_status::Failure;
 use crate::view::{
     EventView, FindingView, Held, NetworkInterfaceView, NetworkView, NodeView, Problem, QuorumView,
-    is_additional_finding,
+    is_additional_finding, lease_outage,
 };
 use axum::Extension;
 use axum::body::{Body, Bytes};
@@ -372,11 +372,10 @@ impl ClusterStream<'_> {
         let nodes: Vec<client::NodeView> = self.nodes.values().cloned().collect();
         let quorum = json!(QuorumView::new(&cluster, cluster.quorum, &nodes).with_findings(&self.findings.borrow()));
         self.send_if_changed("quorum", quorum).await?;
+        self.send_if_changed("lease_outage", json!(lease_outage(&cluster).is_some())).await?;
         self.send_if_changed("name", json!(cluster.name)).await?;
         let rules = self.client.affinity_rules().await?;
-        let faults = self.client.health_faults().await?;
-        let faults = faults.iter().map(|it| if it.description.is_empty() { &it.id } else { &it.description });
-        let faults = faults.map(|fault| Problem::of_health(fault));
+        let faults = Problem::of_health_faults(&cluster);
         let problems: Vec<Problem> = rules.iter().filter_map(Problem::of_rule).chain(faults).collect();
         self.send_if_changed("problems", json!(problems)).await
     }

@@ -46,6 +46,10 @@ fn checks_fail_while_no_node_gets_a_lease() {
     }
     assert_ne!(status_of(&["status", "--check"]), 0);
     assert_ne!(status_of(&["wait", GROUP, "--timeout", "1s"]), 0);
+    let online = cluster.output(lab, "n3", &["group", "online", GROUP]).unwrap();
+    assert!(!online.status.success() && String::from_utf8_lossy(&online.stderr).contains("No node gets a lease"));
+    let list = cluster.output(lab, "n3", &["group", "list"]).unwrap();
+    assert!(list.status.success() && String::from_utf8_lossy(&list.stderr).contains("no node gets a lease"));
 
     lab.cut(&[]).unwrap();
     wait::until("the fault is removed", DEADLINE, || (status_of(&["check", "--group", GROUP]) == 0).then_some(()));

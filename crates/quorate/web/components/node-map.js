@@ -2,7 +2,7 @@
 
 import { badge, counted, tone, workloadBadge } from '../format.js';
 import { panelLink, panelUrl } from '../router.js';
-import { byName, cluster, isQuorumLost } from '../state.js';
+import { byName, cluster, isQuorumLost, isStateStale } from '../state.js';
 import { h } from '../vendor/preact.js';
 import { nodeColour } from './timeline.js';
 
@@ -55,7 +55,7 @@ function card(node, groups) {
 
 /** @param {NodeRow} node @param {GroupRow[]} groups @param {number} most */
 function tile(node, groups, most) {
-    const byTone = Map.groupBy(groups, group => (group.problem ? 'bad' : isQuorumLost() ? 'off' : tone(group.state)));
+    const byTone = Map.groupBy(groups, group => (group.problem ? 'bad' : isStateStale() ? 'off' : tone(group.state)));
     const failed = byTone.get('bad')?.length;
     const count = cluster.complete ? counted(groups.length, 'group') : '…';
     return h(

@@ -31,6 +31,7 @@ await checkAccess(page, 'Events');
 await deathOfTheServer();
 makeGroups();
 await everyAction(page);
+await outageOfLeases();
 await lossOfQuorum();
 // The browser also logs an error when the service is down, and when the cluster refuses a request.
 const expected =
@@ -115,6 +116,18 @@ async function lossOfQuorum() {
     assert.equal(await page.getByText(/^Online$|would break it|running as expected/).count(), 0);
     for (const { pid } of others) process.kill(pid, 'SIGCONT');
     await banner.waitFor({ state: 'hidden' });
+}
+
+/** The demo has no firewall, so the page is given the update that its service would send. */
+async function outageOfLeases() {
+    const report = (/** @type {boolean} */ isOutage) =>
+        page.evaluate(`import('/state.js').then(state => state.applyUpdate({ lease_outage: ${isOutage} }))`);
+    await goTo(page, 'Groups');
+    await report(true);
+    await page.getByText('No node gets a lease, so no group runs.').waitFor();
+    await page.getByRole('gridcell', { name: 'was Online' }).first().waitFor();
+    await report(false);
+    await page.getByRole('gridcell', { name: 'Online', exact: true }).first().waitFor();
 }
 
 async function showsNodeChecks() {

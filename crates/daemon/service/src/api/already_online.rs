@@ -1,9 +1,10 @@
 //! Confirms that something is "already online" before a client is told so. After a power loss of all nodes, the state
 //! lists the dead services and their groups as up until their leases have expired. A service recognizes that time by
-//! its own earlier incarnation.
+//! its own earlier incarnation. The state is also stale while no node gets a lease.
 
 use crate::api_handle::ClientApi;
 use crate::router::outcome_unknown;
+use crate::tasks::lease_outage;
 use cluster_state::State;
 use cluster_state::command::{Command, GroupCommand, ResourceCommand};
 use cluster_state::outcome::Reply;
@@ -29,15 +30,18 @@ pub(super) fn applies_to(api: &ClientApi, state: &State, command: &Command) -> b
         Command::Group(GroupCommand::Online { .. } | GroupCommand::Move { .. })
             | Command::Resource(ResourceCommand::Online { .. })
     );
-    claims_online && !api.is_member(state)
+    claims_online && (!api.is_member(state) || lease_outage::is_reported(state))
 }
 
 /// Returns the states to confirm, if there are any. Call it before the command is executed.
 pub(super) async fn find(api: &ClientApi, command: &Command) -> Result<Option<Unconfirmed>, Refusal> {
     let state = &api.router.read().await?.state;
-    let group = group_of(state, command).filter(|_| lists_predecessor(api, state));
     let is_online = |found: &Unconfirmed| found.resources.iter().any(|(_, state, _)| *state == ResourceState::Online);
-    Ok(group.map(|group| Unconfirmed::of(state, group)).filter(is_online))
+    let found = group_of(state, command).map(|group| Unconfirmed::of(state, group)).filter(is_online);
+    if found.is_some() && lease_outage::is_reported(state) {
+        return Err(lease_outage::refusal());
+    }
+    Ok(found.filter(|_| lists_predecessor(api, state)))
 }
 
 impl Unconfirmed {

@@ -64,8 +64,9 @@ mod tests {
     use super::text_format::tests::parse_page;
     use super::*;
     use cluster_state::State;
-    use cluster_state::command::{Command, DownCause, GroupCommand, MemberCommand, ResourceCommand};
+    use cluster_state::command::{ClusterCommand, Command, DownCause, GroupCommand, MemberCommand, ResourceCommand};
     use consensus::io::{Status, Voters};
+    use model::health::HealthFault;
     use model::{GroupId, Guid, Incarnation, ResourceId, VoterId};
     use state_fixture::{apply_ok, joined};
 
@@ -115,6 +116,17 @@ mod tests {
         has(r#"quorate_group_state{group="Web \"1\"",owner="n2",state="Pending",wanted="online"}"#);
         has(r#"quorate_peer_connected{peer="n2"}"#);
         assert_eq!((samples["quorate_votes_present"], samples["quorate_votes_needed"]), (3.0, 2.0));
+    }
+
+    /// The alert rules and the board ignore the states of a node without quorum.
+    #[test]
+    fn outage_of_leases_counts_as_loss_of_quorum() {
+        let quorum = |state| parse_page(&render(&node(), &published(state, 1), MetricsScope::All))["quorate_quorum"];
+        let mut state = with_group();
+        assert_eq!(quorum(state.clone()), 1.0);
+        let fault = HealthFault { id: crate::LEASE_OUTAGE_FAULT.into(), ..HealthFault::default() };
+        apply_ok(&mut state, Command::Cluster(ClusterCommand::AddHealthFault(fault)));
+        assert_eq!(quorum(state), 0.0);
     }
 
     #[test]

@@ -7,6 +7,7 @@ use crate::runtime::display::node_name;
 use crate::runtime::instruments::{COMMIT_LATENCY, LEASE_MARGINS, SYNC_LATENCY};
 use crate::runtime::published_state::PublishedState;
 use crate::system::clock::boot_time;
+use crate::tasks::lease_outage;
 use consensus::io::Role;
 use rustix::fs::statvfs;
 use std::path::Path;
@@ -66,7 +67,7 @@ pub fn write(text: &mut TextEncoder, node: &NodeMetrics, published: &PublishedSt
     text.add(&of::INFO, |samples| samples.add(&[&node.cluster, &node.name, model::PRODUCT_VERSION], 1));
     text.add_one(&of::UPTIME, seconds(node.uptime_ms));
     text.add_one(&of::MEMBER, u8::from(node.member));
-    text.add_one(&of::QUORUM, u8::from(status.leader.is_some()));
+    text.add_one(&of::QUORUM, u8::from(status.leader.is_some() && !lease_outage::is_reported(state)));
     text.add_one(&of::LEADER, u8::from(status.role == Role::Leader));
     text.add_one(&of::LEASE, seconds(state.members().lease_ms));
     text.add_one(&of::LEASE_REMAINING, seconds(node.lease_remaining_ms));

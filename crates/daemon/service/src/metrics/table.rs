@@ -40,7 +40,7 @@ metrics! {
     INFO Gauge "quorate_info" ["cluster" "node" "version"] "Always 1; the labels give the cluster, the node and its software version";
     UPTIME Gauge "quorate_uptime_seconds" [] "Time since the service started";
     MEMBER Gauge "quorate_member" [] "1 while this node is a member of the cluster";
-    QUORUM Gauge "quorate_quorum" [] "1 while this node knows a leader with a majority behind it";
+    QUORUM Gauge "quorate_quorum" [] "1 while this node knows a leader with a majority behind it, and the fault no-leases is absent";
     LEADER Gauge "quorate_leader" [] "1 on the leader";
     LEASE Gauge "quorate_lease_seconds" [] "Length of a lease";
     LEASE_REMAINING Gauge "quorate_lease_remaining_seconds" [] "Time left on this node's lease; at 0 the node stops its resources";

@@ -7,52 +7,67 @@ use crate::peers::new_request_id;
 use crate::system::clock::boot_time;
 use cluster_state::State;
 use cluster_state::command::{ClusterCommand, Command};
-use model::NodeId;
 use model::health::HealthFault;
+use model::{NodeId, Refusal, Win32Code};
 use std::time::Duration;
-use tokio::time::{sleep, timeout};
+use tokio::time::sleep;
 
 /// Id of the health fault.
 pub const LEASE_OUTAGE_FAULT: &str = "no-leases";
 
 const IDLE_INTERVAL: Duration = Duration::from_secs(1);
 /// Shorter than the half lease after which a leader without UDP resigns, so that no leadership is missed.
-const OUTAGE_INTERVAL_MS: u64 = 200;
-/// A read that takes longer has met a pause, which is reported as the loss of quorum.
-const READ_TIMEOUT: Duration = Duration::from_secs(2);
+const OUTAGE_INTERVAL: Duration = Duration::from_millis(200);
+/// Most that one read adds to the outage. It may have waited through a pause, after which leases need time to return.
+const READ_MS_MAX: u64 = OUTAGE_MS_MIN / 2;
 /// A working leader grants a lease or removes the node within this many leases.
 const OUTAGE_LEASES: u64 = 3;
 const OUTAGE_MS_MIN: u64 = 3_000;
 
 /// Keeps the fault up to date until the service exits.
 pub async fn watch(api: ClientApi) {
-    // Counted in intervals, so that a pause of this machine does not count.
+    // Time without a lease in which the log worked. Time without quorum is reported as such.
     let mut outage_ms = 0;
     loop {
-        sleep(if outage_ms == 0 { IDLE_INTERVAL } else { Duration::from_millis(OUTAGE_INTERVAL_MS) }).await;
-        if has_fault(&api) {
+        sleep(if outage_ms == 0 { IDLE_INTERVAL } else { OUTAGE_INTERVAL }).await;
+        let published = api.router.latest.get();
+        if is_reported(&published.state) {
             outage_ms = 0;
-            if api.contacts.is_recent(api.router.latest.get().state.index()) {
+            if api.contacts.is_recent(published.state.index()) {
                 execute(&api, ClusterCommand::RemoveHealthFault { id: LEASE_OUTAGE_FAULT.into() }).await;
             }
-        } else if lacks_lease(&api) && matches!(timeout(READ_TIMEOUT, api.router.read()).await, Ok(Ok(_))) {
-            outage_ms += OUTAGE_INTERVAL_MS;
+            continue;
+        }
+        if !lacks_lease(&api, &published.state) {
+            outage_ms = 0;
+            continue;
+        }
+        drop(published);
+        let asked_at = boot_time();
+        if api.router.read().await.is_ok() {
+            let read_ms = boot_time().since_ns(asked_at) / 1_000_000;
+            outage_ms += (OUTAGE_INTERVAL.as_millis() as u64 + read_ms).min(READ_MS_MAX);
             if must_report(&api, outage_ms) {
                 execute(&api, ClusterCommand::AddHealthFault(fault())).await;
             }
-        } else {
-            outage_ms = 0;
         }
     }
 }
 
-fn has_fault(api: &ClientApi) -> bool {
-    api.router.latest.get().state.health_faults().iter().any(|fault| fault.id == LEASE_OUTAGE_FAULT)
+/// Returns whether the state has the fault.
+pub(crate) fn is_reported(state: &State) -> bool {
+    state.health_faults().iter().any(|fault| fault.id == LEASE_OUTAGE_FAULT)
+}
+
+/// Returns the refusal for a request that would succeed only because the state is stale.
+pub(crate) fn refusal() -> Refusal {
+    let message = "No node gets a lease, so no group runs; check that UDP passes between the nodes";
+    Refusal::new(Win32Code::ERROR_CLUSTER_NO_QUORUM, message).next("quorate status")
 }
 
 /// The state may list an earlier run of this service, which nobody could remove.
-fn lacks_lease(api: &ClientApi) -> bool {
-    api.contacts.lease_until() <= boot_time() && api.router.latest.get().state.active_incarnation(api.me()).is_some()
+fn lacks_lease(api: &ClientApi, state: &State) -> bool {
+    api.contacts.lease_until() <= boot_time() && state.active_incarnation(api.me()).is_some()
 }
 
 /// Only the leader knows that no majority answers it.

@@ -8,7 +8,7 @@ use crate::connection;
 use crate::exit_status::{Exit, Failure};
 use crate::output::Output;
 use crate::render;
-use crate::view::{CheckStatus, CheckView, Measure, Overview, OverviewView, StatusView};
+use crate::view::{CheckStatus, CheckView, Measure, Overview, OverviewView, StatusView, lease_outage};
 use client::{Client, GroupView, Refusal};
 use model::{GroupState, NodeState, Win32Code};
 use std::time::Duration;
@@ -79,7 +79,11 @@ fn evaluate_cluster(service: StatusView, overview: Overview) -> CheckView {
     let is_up = |node: &&client::NodeView| matches!(node.state(), NodeState::Up | NodeState::Paused);
     let (nodes, up) = (overview.nodes.len(), overview.nodes.iter().filter(is_up).count());
     let online = overview.groups.iter().filter(|group| group.state() == GroupState::Online).count();
-    let status = if overview.has_lease_outage { CheckStatus::Critical } else { CheckStatus::Ok };
+    let status = match (lease_outage(&overview.cluster), overview.node_without_lease()) {
+        (Some(_), _) => CheckStatus::Critical,
+        (None, Some(_)) => CheckStatus::Warning,
+        (None, None) => CheckStatus::Ok,
+    };
     let view = OverviewView::new(service, overview);
     let of_kind = |kind| view.problems.iter().filter(move |problem| problem.kind == kind);
     // Groups that are changing state or only partly online.
@@ -116,18 +120,18 @@ fn evaluate_cluster(service: StatusView, overview: Overview) -> CheckView {
 
 async fn check_group(client: &Client, name: &str) -> Result<CheckView, Refusal> {
     let stale = StaleState::fetch(client).await?;
-    let view = evaluate_group(&client.group(name).await?);
-    Ok(match stale {
-        Some(stale) if view.status == CheckStatus::Ok => {
-            let status = match stale {
-                StaleState::Joining(_) => CheckStatus::Warning,
-                StaleState::LeaseOutage(_) => CheckStatus::Critical,
-            };
-            let text = format!("{}, but that may be out of date: {}", view.text, stale.reason());
-            CheckView { status, text, ..view }
-        }
-        _ => view,
-    })
+    Ok(with_staleness(evaluate_group(&client.group(name).await?), stale))
+}
+
+fn with_staleness(view: CheckView, stale: Option<StaleState>) -> CheckView {
+    let Some(stale) = stale else { return view };
+    let status = match (&stale, view.status) {
+        (StaleState::LeaseOutage(_), _) => CheckStatus::Critical,
+        (_, CheckStatus::Ok) => CheckStatus::Warning,
+        (_, status) => status,
+    };
+    let text = format!("{}, but that may be out of date: {}", view.text, stale.reason());
+    CheckView { status, text, ..view }
 }
 
 fn evaluate_group(group: &GroupView) -> CheckView {
@@ -218,6 +222,24 @@ mod tests {
         assert_eq!((status, text.as_str()), (CheckStatus::Warning, "cluster C: node n3 is Down"));
         assert_eq!(checked(nodes("Down"), vec![group("Web", "Failed", 1)], true).0, CheckStatus::Critical);
         assert_eq!(checked(nodes("Up"), Vec::new(), false).0, CheckStatus::Critical);
+    }
+
+    #[test]
+    fn connected_node_without_lease_is_a_warning() {
+        let local = |lease_remaining_ms| vec![NodeView { is_local: true, lease_remaining_ms, ..node("n1", "Up") }];
+        assert_eq!(checked(local(Some(900)), Vec::new(), true).0, CheckStatus::Ok);
+        let text = "cluster C: node n1 is Up: it has no lease, so it runs no group".to_owned();
+        assert_eq!(checked(local(None), Vec::new(), true), (CheckStatus::Warning, text));
+    }
+
+    #[test]
+    fn every_group_is_critical_while_no_node_gets_a_lease() {
+        let status = |state, stale| with_staleness(evaluate_group(&group("Web", state, 1)), Some(stale)).status;
+        for state in ["Online", "Pending", "PartialOnline"] {
+            assert_eq!(status(state, StaleState::LeaseOutage(String::new())), CheckStatus::Critical);
+            assert_eq!(status(state, StaleState::NoLease("n1".into())), CheckStatus::Warning);
+        }
+        assert_eq!(status("Failed", StaleState::NoLease("n1".into())), CheckStatus::Critical);
     }
 
     #[test]

@@ -4,7 +4,7 @@ use super::super::Session;
 use crate::exit_status::{Exit, Failure};
 use crate::outcome::Outcome;
 use crate::render;
-use crate::view::{FindingView, Overview, OverviewView, StatusView};
+use crate::view::{FindingView, Overview, OverviewView, StatusView, lease_outage};
 use client::{Client, Consistency, Finding, NodeView, Severity};
 use model::watchdog::HYPERVISOR_CHECK;
 use model::{NodeState, Refusal, Win32Code};
@@ -61,27 +61,33 @@ fn is_predecessor(node: &NodeView, service: &StatusView) -> bool {
 }
 
 /// Why groups may not run although the recorded states say so.
-pub(super) enum StaleState {
+pub(crate) enum StaleState {
     /// The states may date from before a power loss of the named node.
     Joining(String),
+    /// The named node, which is the connected one, counts as up without a lease. The others may have none either.
+    NoLease(String),
     /// The description of the health fault that no node gets a lease.
     LeaseOutage(String),
 }
 
 impl StaleState {
     /// Call it before reading the states.
-    pub(super) async fn fetch(client: &Client) -> Result<Option<StaleState>, Refusal> {
-        if let Some(fault) = client.health_faults().await?.into_iter().find(|it| it.id == service::LEASE_OUTAGE_FAULT) {
-            return Ok(Some(StaleState::LeaseOutage(fault.description)));
+    pub(crate) async fn fetch(client: &Client) -> Result<Option<StaleState>, Refusal> {
+        if let Some(description) = lease_outage(&client.cluster().await?) {
+            return Ok(Some(StaleState::LeaseOutage(description.to_owned())));
         }
         let service = StatusView::from(client.status().await?);
-        let is_stale = !service.member && client.nodes().await?.iter().any(|node| is_predecessor(node, &service));
+        if service.member {
+            return Ok(service.lease_remaining_ms.is_none().then_some(StaleState::NoLease(service.node_name)));
+        }
+        let is_stale = client.nodes().await?.iter().any(|node| is_predecessor(node, &service));
         Ok(is_stale.then_some(StaleState::Joining(service.node_name)))
     }
 
-    pub(super) fn reason(self) -> String {
+    pub(crate) fn reason(self) -> String {
         match self {
             StaleState::Joining(node) => format!("node {node} is Joining"),
+            StaleState::NoLease(node) => format!("node {node} has no lease"),
             StaleState::LeaseOutage(description) => description,
         }
     }
@@ -105,15 +111,12 @@ fn failed_check(check: bool, is_healthy: bool) -> Option<Failure> {
 
 async fn fetch_overview(client: &Client) -> Result<Overview, Refusal> {
     let cluster = client.cluster().await?;
-    let faults = client.health_faults().await?;
     Ok(Overview {
         quorum: cluster.quorum,
         nodes: client.nodes().await?,
         groups: client.groups().await?,
         resources: client.resources().await?,
         rules: client.affinity_rules().await?,
-        has_lease_outage: faults.iter().any(|it| it.id == service::LEASE_OUTAGE_FAULT),
-        faults: faults.into_iter().map(|it| if it.description.is_empty() { it.id } else { it.description }).collect(),
         replicas: if cluster.functional_level >= model::Version::THIRD.level.into() {
             client.replicas().await?
         } else {

@@ -118,7 +118,9 @@ mod tests {
 
     #[test]
     fn health_fault_is_shown_as_its_description() {
-        let problem = Problem::of_health("the loss of n2 would stop group App");
+        let mut cluster = client::ClusterView { health_faults: vec![Default::default()], ..Default::default() };
+        cluster.health_faults[0].description = "the loss of n2 would stop group App".into();
+        let problem = Problem::of_health_faults(&cluster).next().unwrap();
         assert_eq!(problem_sentence(&problem), "health fault: the loss of n2 would stop group App");
     }
 }

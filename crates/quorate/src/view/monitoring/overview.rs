@@ -16,10 +16,6 @@ pub(crate) struct Overview {
     pub(crate) groups: Vec<wire::GroupView>,
     pub(crate) resources: Vec<wire::ResourceView>,
     pub(crate) rules: Vec<wire::AffinityRuleView>,
-    /// Description of each health fault, or its ID if it has none.
-    pub(crate) faults: Vec<String>,
-    /// True if one of the faults says that no node gets a lease.
-    pub(crate) has_lease_outage: bool,
     pub(crate) cluster: wire::ClusterView,
     /// True if there is a leader backed by a majority.
     pub(crate) quorum: bool,
@@ -28,6 +24,21 @@ pub(crate) struct Overview {
     /// Findings of `validate`.
     pub(crate) findings: Vec<wire::Finding>,
     pub(crate) replicas: Vec<wire::ReplicaView>,
+}
+
+impl Overview {
+    /// Returns the connected node if it counts as up, but has no lease. That needs no write to the log, so it shows
+    /// before an outage of leases is reported.
+    pub(crate) fn node_without_lease(&self) -> Option<&wire::NodeView> {
+        let is_up = |node: &wire::NodeView| matches!(node.state(), NodeState::Up | NodeState::Paused);
+        self.nodes.iter().find(|node| self.quorum && node.is_local && is_up(node) && node.lease_remaining_ms.is_none())
+    }
+}
+
+/// Returns the description of the health fault that no node gets a lease, if the cluster has it.
+pub(crate) fn lease_outage(cluster: &wire::ClusterView) -> Option<&str> {
+    let fault = cluster.health_faults.iter().find(|fault| fault.id == service::LEASE_OUTAGE_FAULT)?;
+    Some(&fault.description)
 }
 
 #[derive(Serialize, JsonSchema, Debug)]
@@ -102,7 +113,7 @@ impl OverviewView {
                 .filter(|finding| {
                     is_additional_finding(finding)
                         && Problem::of_finding(finding).is_none()
-                        && !overview.faults.contains(&finding.text)
+                        && overview.cluster.health_faults.iter().all(|fault| fault.description != finding.text)
                 })
                 .map(FindingView::from)
                 .collect(),
@@ -123,17 +134,20 @@ pub(crate) fn is_additional_finding(finding: &wire::Finding) -> bool {
 fn problems(overview: &Overview) -> Vec<Problem> {
     let unhealthy = overview.resources.iter().filter(|resource| is_unhealthy(resource));
     let unhealthy_groups: BTreeSet<&str> = unhealthy.map(|resource| resource.group_id.as_str()).collect();
-    let nodes = overview.nodes.iter().filter_map(Problem::of_node);
+    let without_lease =
+        |node: &wire::NodeView| Problem::new("node", &node.name, &node.state, "it has no lease, so it runs no group");
+    let nodes =
+        overview.nodes.iter().filter_map(Problem::of_node).chain(overview.node_without_lease().map(without_lease));
     let groups = overview
         .groups
         .iter()
         .filter_map(|group| Problem::of_group(group, unhealthy_groups.contains(group.id.as_str())));
     let rules = overview.rules.iter().filter_map(Problem::of_rule);
-    let faults = overview.faults.iter().map(|fault| Problem::of_health(fault));
+    let faults = Problem::of_health_faults(&overview.cluster);
     let findings = overview.findings.iter().filter_map(Problem::of_finding);
     let mut problems: Vec<Problem> = nodes.chain(groups).chain(rules).chain(faults).chain(findings).collect();
     // The outage causes the other problems, and `check` lists only the first few.
-    if overview.has_lease_outage {
+    if lease_outage(&overview.cluster).is_some() {
         problems.sort_by_key(|problem| problem.kind != "health");
     }
     problems
@@ -195,8 +209,11 @@ impl Problem {
         is_degraded.then(|| Problem::new("degraded", &text, "Reported", ""))
     }
 
-    pub(crate) fn of_health(fault: &str) -> Problem {
-        Problem::new("health", fault, "Reported", "")
+    /// Names each health fault by its description, or by its ID if it has none.
+    pub(crate) fn of_health_faults(cluster: &wire::ClusterView) -> impl Iterator<Item = Problem> {
+        let names =
+            cluster.health_faults.iter().map(|it| if it.description.is_empty() { &it.id } else { &it.description });
+        names.map(|name| Problem::new("health", name, "Reported", ""))
     }
 }
 
