@@ -52,7 +52,21 @@ impl From<&str> for DialError {
 }
 
 pub(crate) async fn dial(target: &Target) -> Result<Channel, DialError> {
-    let connected = match target {
+    let connected = match connect(target).await? {
+        // A hand-over closes the accepted connections, while the socket keeps listening.
+        Err(error) if matches!(io_error_kind(&error), Some(ErrorKind::BrokenPipe | ErrorKind::ConnectionReset)) => {
+            connect(target).await?
+        }
+        connected => connected,
+    };
+    connected.map_err(|error| DialError {
+        denied: io_error_kind(&error) == Some(ErrorKind::PermissionDenied),
+        reason: root_cause(&error).to_string(),
+    })
+}
+
+async fn connect(target: &Target) -> Result<Result<Channel, tonic::transport::Error>, DialError> {
+    Ok(match target {
         Target::Tcp(address) => {
             let connector = service_fn(|uri| async { tcp(uri).await.map(TokioIo::new) });
             http(format!("http://{address}"))?.connect_with_connector(connector).await
@@ -90,8 +104,7 @@ pub(crate) async fn dial(target: &Target) -> Result<Channel, DialError> {
             });
             http("http://localhost".to_owned())?.connect_with_connector(connector).await
         }
-    };
-    connected.map_err(|error| root_cause(&error))
+    })
 }
 
 type AnyError = Box<dyn std::error::Error + Send + Sync>;
@@ -130,13 +143,16 @@ pub(crate) fn unavailable(endpoint: &Endpoint, reason: &str) -> Refusal {
 }
 
 /// Extracts the root cause, which is the part that the user can act on.
-fn root_cause(error: &(dyn std::error::Error + 'static)) -> DialError {
-    let mut innermost = error;
+fn root_cause(error: &tonic::transport::Error) -> &(dyn std::error::Error + 'static) {
+    let mut innermost: &dyn std::error::Error = error;
     while let Some(source) = innermost.source() {
         innermost = source;
     }
-    let denied = innermost.downcast_ref::<Error>().is_some_and(|error| error.kind() == ErrorKind::PermissionDenied);
-    DialError { denied, reason: innermost.to_string() }
+    innermost
+}
+
+fn io_error_kind(error: &tonic::transport::Error) -> Option<ErrorKind> {
+    root_cause(error).downcast_ref::<Error>().map(Error::kind)
 }
 
 #[cfg(test)]

@@ -6,7 +6,7 @@ use crate::args::topology::node::{DrainOptions, Failback, NodeCommand as Argumen
 use crate::commands::monitoring::status;
 use crate::commands::properties;
 use crate::commands::workloads::group::WAITING_IN_QUEUE_FOR_MOVE;
-use crate::exit_status::Failure;
+use crate::exit_status::{Exit, Failure};
 use crate::outcome::Outcome;
 use crate::output::Output;
 use crate::render;
@@ -172,7 +172,12 @@ async fn join_code(session: &Session<'_>) -> Result<Outcome, Failure> {
 }
 
 async fn hand_over(session: &Session<'_>) -> Result<Outcome, Failure> {
-    let status = session.client.hand_over().await.map_err(|refusal| match session.client.may_have_changed() {
+    let Ok(result) = tokio::time::timeout(session.global.timeout, session.client.hand_over()).await else {
+        let message = "The hand-over did not finish within --timeout, but may still do so";
+        let failure = Failure::refused(Win32Code::ERROR_TIMEOUT, message).next("quorate node status");
+        return Err(Failure { exit: Exit::Unknown, ..failure });
+    };
+    let status = result.map_err(|refusal| match session.client.may_have_changed() {
         true => Failure::from(refusal).after_changes(),
         false => refusal.into(),
     })?;
