@@ -48,7 +48,13 @@ fn checks_fail_while_no_node_gets_a_lease() {
     assert_ne!(status_of(&["wait", GROUP, "--timeout", "1s"]), 0);
     let online = cluster.output(lab, "n3", &["group", "online", GROUP]).unwrap();
     assert!(!online.status.success() && String::from_utf8_lossy(&online.stderr).contains("No node gets a lease"));
-    let list = cluster.output(lab, "n3", &["group", "list"]).unwrap();
+    let list = lab
+        .node("n3")
+        .command(env!("CARGO_BIN_EXE_quorate"))
+        .env_remove("QUORATE_CLUSTER")
+        .args(["group", "list"])
+        .output()
+        .unwrap();
     assert!(list.status.success() && String::from_utf8_lossy(&list.stderr).contains("no node gets a lease"));
 
     lab.cut(&[]).unwrap();
