@@ -10,6 +10,7 @@
 //! - `outbox` holds messages back until what they promise is on disk.
 //! - `election_timer` makes elections deterministic.
 //! - `beat` has the heartbeats that need no ordered link.
+//! - `pace` recognizes followers that are slow, but do not fall behind.
 //! - `witness` implements the voters that have no process.
 
 mod beat;
@@ -22,6 +23,7 @@ pub mod io;
 mod log_loss;
 mod log_window;
 mod outbox;
+mod pace;
 mod read_index;
 mod restart;
 mod validation;
@@ -33,3 +35,4 @@ pub use error::{ChangeRefused, ConsensusError, NotLeader};
 #[cfg(feature = "fault-injection")]
 pub use injected_faults::InjectedWitnessFault;
 pub use log_loss::LogLoss;
+pub use pace::Pace;

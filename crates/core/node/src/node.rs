@@ -535,7 +535,7 @@ impl Node {
 
     fn observe_membership(&mut self, now: Now, effects: &mut Effects) {
         self.lag.update(now.boot, self.me, self.is_leader(), &self.status, self.state.index());
-        let behind = self.lag.lagging_members(self.me.node, &self.state);
+        let behind = self.lag.update_lagging_members(self.me.node, &self.state);
         let witness = self.witness.update(now.boot, &self.status, &self.state);
         if witness.should_return {
             self.consensus.return_witness_vote();

@@ -17,4 +17,5 @@ mod postgres;
 mod quorum;
 mod replicas;
 mod samba;
+mod slow_disks;
 mod upgrade;

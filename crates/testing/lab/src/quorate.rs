@@ -86,12 +86,17 @@ impl Cluster {
 
     /// Starts a node's service under a supervisor that restarts it on exit status 75.
     pub fn start(&self, lab: &Lab, node: &str) {
+        self.start_with(lab, node, &[]);
+    }
+
+    /// Like [`Cluster::start`], with extra environment variables (`NAME=value`) for this service alone.
+    pub fn start_with(&self, lab: &Lab, node: &str, environment: &[String]) {
         let node = lab.node(node);
         node.run("mkdir", &["-p", "/run/quorate"]).unwrap_or_else(|error| panic!("{}: {error}", node.name()));
         let tool = crate::tool().ok().and_then(Path::to_str).expect("there is a lab, so there is its program");
         let binary = self.binary.to_str().expect("the path of the binary is text");
         node.expose(SOCKET, &self.socket(node)).unwrap_or_else(|error| panic!("{error}"));
-        let environment = self.environment.iter().map(String::as_str);
+        let environment = self.environment.iter().chain(environment).map(String::as_str);
         let keep = [tool, "keep", binary, "serve", "--settings", SETTINGS];
         node.spawn("service", &std::iter::once("env").chain(environment).chain(keep).collect::<Vec<_>>());
     }

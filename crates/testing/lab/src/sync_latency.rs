@@ -1,4 +1,4 @@
-//! A constant latency for `fsync` on all nodes, as on a busy array that they share.
+//! A constant latency for `fsync`, as on a busy array.
 //!
 //! [`crate::DiskCondition::Slow`] cannot give that, because any number of syncs pass between two freezes. Many kernels
 //! of test machines lack `dm-delay`, so a preloaded library adds the delay.

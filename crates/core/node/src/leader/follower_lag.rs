@@ -4,6 +4,7 @@
 //! Out of scope: the consequences for the node's lease (see `membership`).
 
 use cluster_state::State;
+use consensus::Pace;
 use consensus::io::Status;
 use model::{BootTime, NodeId, VOTERS_MAX, VoterId};
 use std::collections::BTreeMap;
@@ -15,9 +16,8 @@ const BEHIND_MS: u64 = 5_000;
 const CAUGHT_UP_MS: u64 = 1_000;
 /// Replaces `CAUGHT_UP_MS` in large clusters, where most nodes rarely send messages while the log is idle.
 const LARGE_CLUSTER_CAUGHT_UP_MS: u64 = 3_000;
-/// A node whose disk is slow, but makes progress, may join with this much lag. It is below `BEHIND_MS`, so that the node
-/// is not removed again at once.
-const JOIN_LAG_MS_MAX: u64 = 4_000;
+/// A node that needs less than this for a write can keep pace. Two such writes take less than `BEHIND_MS`.
+const WRITE_MS_MAX: u64 = 2_000;
 /// Longest normal gap between two updates. Time beyond it is a stall of the leader, and does not count against the
 /// followers.
 const UPDATE_GAP_MS_MAX: u64 = 250;
@@ -39,10 +39,18 @@ struct FollowerProgress {
     last_seen: Option<BootTime>,
     /// The node has all entries that were committed at this time.
     caught_up_at: Option<BootTime>,
+    pace: Pace,
+    /// Since when its renewals have been refused without a break.
+    refused_since: Option<BootTime>,
+}
+
+fn to_ms(time: BootTime) -> u64 {
+    time.0 / 1_000_000
 }
 
 impl FollowerProgress {
     fn update(&mut self, now: BootTime, committed: u64, matched: u64) {
+        self.pace.update(to_ms(now), matched, committed);
         if self.last_seen.is_none_or(|last_seen| last_seen < self.target_set_at) || matched < self.target_index {
             return;
         }
@@ -77,6 +85,8 @@ impl LagTracker {
                 target_index: committed,
                 last_seen: None,
                 caught_up_at: None,
+                pace: Pace::new(to_ms(now), WRITE_MS_MAX),
+                refused_since: None,
             };
             let follower = self.followers.entry(voter.node).or_insert(new);
             if voter == me {
@@ -92,12 +102,14 @@ impl LagTracker {
         self.followers.get(&node).is_none_or(|follower| follower.caught_up_at.is_some_and(|at| self.is_recent(at)))
     }
 
-    /// Returns true if the node has just reached its target, and did so fast enough to stay a member. While clients
-    /// write, a node with a slow disk never catches up.
-    pub(crate) fn may_join(&self, node: NodeId) -> bool {
-        self.followers.get(&node).is_none_or(|follower| {
-            self.is_recent(follower.target_set_at)
-                && follower.caught_up_at.is_some_and(|at| self.updated_at < at.plus_ms(JOIN_LAG_MS_MAX))
+    /// Returns true if the node has caught up, or keeps pace. While clients write, a slow disk never catches up.
+    pub(crate) fn keeps_up(&self, node: NodeId) -> bool {
+        self.has_caught_up(node) || self.is_steady(node)
+    }
+
+    pub(crate) fn is_steady(&self, node: NodeId) -> bool {
+        self.followers.get(&node).is_some_and(|follower| {
+            follower.last_seen.is_some_and(|at| self.is_recent(at)) && follower.pace.is_steady(to_ms(self.updated_at))
         })
     }
 
@@ -113,11 +125,26 @@ impl LagTracker {
 
     /// Returns the lagging members whose groups could move to a node that has caught up. A delay that affects all nodes
     /// is no single node's fault, and stopping groups that cannot run elsewhere gains nothing.
-    pub(crate) fn lagging_members(&self, me: NodeId, state: &State) -> Vec<NodeId> {
-        let lagging = self.followers.keys().copied().filter(|node| *node != me && self.is_lagging(*node));
-        lagging
+    pub(crate) fn update_lagging_members(&mut self, me: NodeId, state: &State) -> Vec<NodeId> {
+        let is_behind = |node: &NodeId| *node != me && self.is_behind(*node, state);
+        let lagging: Vec<NodeId> = (self.followers.keys().copied().filter(is_behind))
             .filter(|node| state.active_incarnation(*node).is_some() && self.has_failover_target(*node, state))
-            .collect()
+            .collect();
+        self.record_refused(&lagging);
+        lagging
+    }
+
+    fn record_refused(&mut self, refused: &[NodeId]) {
+        for (node, follower) in &mut self.followers {
+            follower.refused_since = refused.contains(node).then(|| follower.refused_since.unwrap_or(self.updated_at));
+        }
+    }
+
+    /// A node whose lease may have run out stays behind until it keeps up. It would need seconds to thaw its groups, and
+    /// then freeze them again, but never stay behind for long enough to be removed.
+    fn is_behind(&self, node: NodeId, state: &State) -> bool {
+        let has_lost_lease = |since: BootTime| self.updated_at >= since.plus_ms(state.members().lease_ms / 2);
+        self.is_lagging(node) || self.followers[&node].refused_since.is_some_and(has_lost_lease) && !self.keeps_up(node)
     }
 
     fn has_failover_target(&self, lagging: NodeId, state: &State) -> bool {
@@ -164,6 +191,22 @@ mod tests {
                 }
                 self.lag.update(self.now, ME, true, &self.status, self.status.commit_index);
             }
+        }
+
+        /// Lets the other node write what it has, while the log grows. Returns whether its renewals were refused.
+        fn write(&mut self, ms: u64) -> bool {
+            let (written, mut was_refused) = (self.status.commit_index - 1, false);
+            for step in 1..=ms / 100 {
+                self.status.commit_index += 1;
+                if step == ms / 100 {
+                    self.status.progress = vec![(OTHER, written)];
+                }
+                self.advance(100, true);
+                let is_behind = self.lag.is_behind(OTHER.node, &State::empty());
+                self.lag.record_refused(if is_behind { &[OTHER.node] } else { &[] });
+                was_refused |= is_behind;
+            }
+            was_refused
         }
 
         fn is_lagging(&self) -> bool {
@@ -218,24 +261,33 @@ mod tests {
     }
 
     #[test]
-    fn slow_follower_of_busy_leader_may_join_if_it_could_stay() {
-        for (write_ms, is_admitted) in [(1_000, true), (1_500, true), (1_900, true), (2_200, false), (60_000, false)] {
+    fn slow_follower_of_busy_leader_keeps_up() {
+        let mut fixture = Fixture::new();
+        for _ in 0..10 {
+            fixture.write(1_500);
+        }
+        assert!(fixture.lag.keeps_up(OTHER.node) && !fixture.has_caught_up() && !fixture.is_lagging());
+    }
+
+    #[test]
+    fn silent_follower_does_not_keep_up_with_idle_log() {
+        let mut fixture = Fixture::new();
+        fixture.advance(10_000, true);
+        fixture.advance(2_000, false);
+        assert!(!fixture.lag.keeps_up(OTHER.node));
+    }
+
+    #[test]
+    fn follower_that_has_lost_its_lease_stays_behind_until_it_keeps_up() {
+        for (write_ms, stays_behind) in [(2_600, false), (3_000, true)] {
             let mut fixture = Fixture::new();
-            let (mut writing, mut may_join) = (10, false);
-            for ms in (100..=30_000).step_by(100) {
-                fixture.status.commit_index += 1;
-                if ms % write_ms == 0 {
-                    // Each write misses the entry that arrives just after it began.
-                    fixture.status.progress = vec![(OTHER, writing)];
-                    writing = fixture.status.commit_index - 1;
-                }
-                fixture.advance(100, true);
-                if ms > 10_000 {
-                    assert!(!fixture.has_caught_up());
-                    may_join |= fixture.lag.may_join(OTHER.node);
-                }
+            while !fixture.write(write_ms) {}
+            assert!(!fixture.is_lagging());
+            assert_eq!(fixture.lag.is_behind(OTHER.node, &State::empty()), stays_behind, "{write_ms} ms");
+            for _ in 0..5 {
+                fixture.write(100);
             }
-            assert_eq!(may_join, is_admitted, "{write_ms} ms");
+            assert!(!fixture.lag.is_behind(OTHER.node, &State::empty()));
         }
     }
 

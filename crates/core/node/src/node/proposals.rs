@@ -140,7 +140,8 @@ impl Node {
             self.proposals.push(Command::Node(clear).into());
         }
         self.report_witness_latency(now);
-        match self.votes.plan(now.boot, self.me, &self.state, &self.status) {
+        let is_steady = |node| self.lag.is_steady(node);
+        match self.votes.plan(now.boot, self.me, &self.state, &self.status, &is_steady) {
             // Refused while another change is in progress, and planned again later.
             Some(VoterStep::Change(change)) => drop(self.consensus.propose_change(change)),
             Some(VoterStep::TransferTo(next_leader)) => self.consensus.transfer_leader(next_leader),
@@ -166,7 +167,7 @@ impl Node {
             // Drop the join of a lagging node. It retries, and is admitted once it keeps up (leases 19).
             let is_premature = match &command {
                 LogCommand::Member(MemberCommand::Join { node, .. } | MemberCommand::Rejoin(Rejoin { node, .. })) => {
-                    !self.lag.may_join(*node)
+                    !self.lag.keeps_up(*node)
                 }
                 _ => false,
             };

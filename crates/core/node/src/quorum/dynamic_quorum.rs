@@ -11,7 +11,7 @@ pub(crate) use extra_voter::is_needed_for_quorum;
 use cluster_state::State;
 use cluster_state::view::quorum_votes::{Elector, Electorate};
 use consensus::io::{ExtraVote, Status, VoterChange, Voters};
-use model::{BootTime, VOTERS_MAX, VoterId};
+use model::{BootTime, NodeId, VOTERS_MAX, VoterId};
 
 /// Largest lag, in entries, at which a learner is promoted.
 const CAUGHT_UP_ENTRIES: u64 = 64;
@@ -20,6 +20,9 @@ const VOTE_GRACE_MS: u64 = 5_000;
 /// Minimum interval between two plans if the state has changed. `REPLAN_UNCHANGED_MS` applies if it has not.
 const REPLAN_MS: u64 = 25;
 const REPLAN_UNCHANGED_MS: u64 = 250;
+
+/// Tells whether a node keeps pace with the log, however many entries it lacks.
+type IsSteady<'a> = &'a dyn Fn(NodeId) -> bool;
 
 /// The leader's next action to change the voters.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
@@ -43,22 +46,36 @@ pub(crate) struct VoterPlanner {
 
 impl VoterPlanner {
     /// Returns the next step, if any. The leader calls this repeatedly; it is rate-limited.
-    pub(crate) fn plan(&mut self, now: BootTime, me: VoterId, state: &State, status: &Status) -> Option<VoterStep> {
+    pub(crate) fn plan(
+        &mut self,
+        now: BootTime,
+        me: VoterId,
+        state: &State,
+        status: &Status,
+        is_steady: IsSteady<'_>,
+    ) -> Option<VoterStep> {
         let interval_ms = if state.index() == self.planned_index { REPLAN_UNCHANGED_MS } else { REPLAN_MS };
         if now < self.planned_at.plus_ms(interval_ms) {
             return None;
         }
         (self.planned_at, self.planned_index) = (now, state.index());
-        self.plan_for(now, me, &state.electorate(), status)
+        self.plan_for(now, me, &state.electorate(), status, is_steady)
     }
 
-    fn plan_for(&mut self, now: BootTime, me: VoterId, nodes: &Electorate, status: &Status) -> Option<VoterStep> {
+    fn plan_for(
+        &mut self,
+        now: BootTime,
+        me: VoterId,
+        nodes: &Electorate,
+        status: &Status,
+        is_steady: IsSteady<'_>,
+    ) -> Option<VoterStep> {
         let voters: Vec<VoterId> = status.voters.nodes().collect();
         let targets = choose_voters(me, nodes, &voters);
         if targets != self.targets {
             (self.targets, self.since) = (targets, now);
         }
-        plan_voters(me, nodes, &self.targets, status, now >= self.since.plus_ms(VOTE_GRACE_MS))
+        plan_voters(me, nodes, &self.targets, status, now >= self.since.plus_ms(VOTE_GRACE_MS), is_steady)
     }
 }
 
@@ -105,6 +122,7 @@ fn plan_voters(
     targets: &[VoterId],
     status: &Status,
     is_settled: bool,
+    is_steady: IsSteady<'_>,
 ) -> Option<VoterStep> {
     let Voters { learners, outgoing, .. } = &status.voters;
     if !outgoing.is_empty() {
@@ -139,8 +157,9 @@ fn plan_voters(
         return Some(VoterStep::Change(VoterChange::AddLearner(new)));
     }
     let missing = || targets.iter().filter(|voter| !voters.contains(voter));
+    let may_vote = |voter: &&VoterId| is_ready(voter) || is_up(voter) && is_steady(voter.node);
     // Allow one voter above the maximum: the replacement gets its vote before the other node loses its own.
-    if let Some(ready) = missing().find(is_ready).filter(|_| voters.len() <= VOTERS_MAX || !nodes.assigns_votes) {
+    if let Some(ready) = missing().find(may_vote).filter(|_| voters.len() <= VOTERS_MAX || !nodes.assigns_votes) {
         // With a full set of voters, move a vote only once the targets are stable.
         let waits = voters.len() == VOTERS_MAX && !is_settled;
         let change = promotion(*ready, status, voters.iter().filter(|voter| is_up(voter)).count());

@@ -2,7 +2,7 @@
 
 use super::*;
 use cluster_state::config::topology::Outermost;
-use model::{FaultDomainId, Guid, NodeId};
+use model::{FaultDomainId, Guid};
 
 fn voter(node: u32) -> VoterId {
     VoterId { node: NodeId(node), storage: 1 }
@@ -48,7 +48,7 @@ fn steps(me: u32, nodes: &Electorate, voters: &[u32]) -> Vec<Vec<u32>> {
         let progress: Vec<(u32, u64)> = all.iter().map(|node| (*node, 1_000)).collect();
         let status = status(&voters, &learners, &progress);
         let targets = choose_voters(voter(me), nodes, &status.voters.voters);
-        match plan_voters(voter(me), nodes, &targets, &status, true) {
+        match plan_voters(voter(me), nodes, &targets, &status, true, &|_| false) {
             Some(VoterStep::TransferTo(next_leader)) => me = next_leader.node.0,
             Some(VoterStep::Change(VoterChange::AddVoter(new))) => voters.push(new.node.0),
             Some(VoterStep::Change(VoterChange::AddLearner(old) | VoterChange::Remove(old))) => {
@@ -117,7 +117,7 @@ fn the_extra_vote_goes_before_the_second_node_loses_its_own() {
         let next = |voters: Vec<VoterId>| {
             let mut status = status(&[], &[], &[(1, 1_000), (2, 1_000)]);
             (status.voters.voters, status.extra.has_responded) = (voters, true);
-            plan_voters(voter(1), &two, &[voter(1)], &status, true)
+            plan_voters(voter(1), &two, &[voter(1)], &status, true, &|_| false)
         };
         let first = next(vec![voter(1), voter(2), extra]);
         assert_eq!(first, Some(VoterStep::Change(VoterChange::Remove(extra))));
@@ -134,7 +134,7 @@ fn witness_keeps_its_vote_while_in_use() {
         let mut status = status(&[], &[], &[(1, 1_000), (2, 900)]);
         status.voters.voters = vec![voter(1), voter(2), witness];
         (status.extra.has_responded, status.extra.vote) = (true, extra_vote);
-        plan_voters(voter(1), &two, &[voter(1), voter(2)], &status, true)
+        plan_voters(voter(1), &two, &[voter(1), voter(2)], &status, true, &|_| false)
     };
     assert_eq!(next(ExtraVote::None), Some(VoterStep::Change(VoterChange::Remove(witness))));
     assert_eq!(next(ExtraVote::InUse { was_free: true }), None);
@@ -148,7 +148,7 @@ fn node_is_not_left_alone_with_unresponsive_witness() {
         let mut status = status(&[], &[], &[(1, 1_000), (2, 1_000)]);
         status.voters.voters = vec![voter(1), voter(2), witness];
         (status.extra.has_responded, status.extra.vote) = (has_responded, ExtraVote::InUse { was_free: true });
-        plan_voters(voter(1), &two, &[voter(1)], &status, true)
+        plan_voters(voter(1), &two, &[voter(1)], &status, true, &|_| false)
     };
     assert_eq!(next(true), Some(VoterStep::Change(VoterChange::AddLearner(voter(2)))));
     assert_eq!(next(false), None);
@@ -160,7 +160,7 @@ fn leader_losing_its_vote_waits_for_a_caught_up_voter() {
     let mut three = nodes(3, &[]);
     three.nodes[0].may_vote = false;
     let next = |progress: &[(u32, u64)]| {
-        plan_voters(voter(1), &three, &[voter(2), voter(3)], &status(&[1, 2, 3], &[], progress), true)
+        plan_voters(voter(1), &three, &[voter(2), voter(3)], &status(&[1, 2, 3], &[], progress), true, &|_| false)
     };
     assert_eq!(next(&[(2, 0), (3, 0)]), None);
     assert_eq!(next(&[(2, 0), (3, 1_000)]), Some(VoterStep::TransferTo(voter(3))));
@@ -170,13 +170,17 @@ fn leader_losing_its_vote_waits_for_a_caught_up_voter() {
 fn sole_leader_without_replacement_gets_no_extra_voter() {
     let mut two = nodes(2, &[]);
     (two.is_dynamic, two.witness, two.nodes[0].may_vote) = (true, Some(1), false);
-    assert_eq!(plan_voters(voter(1), &two, &[voter(2)], &status(&[1], &[2], &[(1, 1_000), (2, 0)]), true), None);
+    assert_eq!(
+        plan_voters(voter(1), &two, &[voter(2)], &status(&[1], &[2], &[(1, 1_000), (2, 0)]), true, &|_| false),
+        None
+    );
 }
 
 #[test]
 fn new_node_is_a_learner_until_caught_up() {
     let three = nodes(3, &[]);
-    let step = |status: Status| plan_voters(voter(1), &three, &[voter(1), voter(2), voter(3)], &status, true);
+    let step =
+        |status: Status| plan_voters(voter(1), &three, &[voter(1), voter(2), voter(3)], &status, true, &|_| false);
     assert_eq!(step(status(&[1, 2], &[], &[])), Some(VoterStep::Change(VoterChange::AddLearner(voter(3)))));
     assert_eq!(step(status(&[1, 2], &[3], &[(3, 10)])), None);
     assert_eq!(step(status(&[1, 2], &[3], &[(3, 990)])), Some(VoterStep::Change(VoterChange::AddVoter(voter(3)))));
@@ -184,10 +188,17 @@ fn new_node_is_a_learner_until_caught_up() {
 }
 
 #[test]
+fn slow_learner_that_keeps_pace_gets_a_vote() {
+    let (targets, status) = ([voter(1), voter(2), voter(3)], status(&[1, 2], &[3], &[(3, 500)]));
+    let step = plan_voters(voter(1), &nodes(3, &[]), &targets, &status, true, &|node| node == NodeId(3));
+    assert_eq!(step, Some(VoterStep::Change(VoterChange::AddVoter(voter(3)))));
+}
+
+#[test]
 fn node_that_never_started_gets_no_vote() {
     // In a short log, even an empty follower is close to the end.
     let young = Status { last_index: 20, ..status(&[1], &[2], &[(2, 0)]) };
-    assert_eq!(plan_voters(voter(1), &nodes(2, &[2]), &[voter(1), voter(2)], &young, true), None);
+    assert_eq!(plan_voters(voter(1), &nodes(2, &[2]), &[voter(1), voter(2)], &young, true, &|_| false), None);
 }
 
 #[test]
@@ -202,9 +213,9 @@ fn restarting_node_keeps_its_vote() {
     let (down, status) = (nodes(8, &[7]), status(&[1, 2, 3, 4, 5, 6, 7], &[8], &[(8, 1_000)]));
     let mut votes = VoterPlanner::default();
     let now = BootTime(0).plus_ms(10_000);
-    assert_eq!(votes.plan_for(now, voter(1), &down, &status), None);
-    assert_eq!(votes.plan_for(now.plus_ms(2_000), voter(1), &nodes(8, &[]), &status), None);
-    assert_eq!(votes.plan_for(now.plus_ms(3_000), voter(1), &down, &status), None);
+    assert_eq!(votes.plan_for(now, voter(1), &down, &status, &|_| false), None);
+    assert_eq!(votes.plan_for(now.plus_ms(2_000), voter(1), &nodes(8, &[]), &status, &|_| false), None);
+    assert_eq!(votes.plan_for(now.plus_ms(3_000), voter(1), &down, &status, &|_| false), None);
     let step = VoterStep::Change(VoterChange::AddVoter(voter(8)));
-    assert_eq!(votes.plan_for(now.plus_ms(8_000), voter(1), &down, &status), Some(step));
+    assert_eq!(votes.plan_for(now.plus_ms(8_000), voter(1), &down, &status, &|_| false), Some(step));
 }

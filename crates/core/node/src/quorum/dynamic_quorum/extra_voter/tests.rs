@@ -72,7 +72,7 @@ impl Fixture {
                 ..Status::default()
             };
             idle_rounds += 1;
-            match self.targets.plan_for(self.now, voter(self.me), nodes, &status) {
+            match self.targets.plan_for(self.now, voter(self.me), nodes, &status, &|_| false) {
                 None => continue,
                 Some(VoterStep::Introduce(witness)) => self.introduced = Some((witness, IntroductionStatus::Found)),
                 Some(VoterStep::TransferTo(next_leader)) => self.me = next_leader.node.0,

@@ -1,0 +1,94 @@
+//! Tests a node whose disk is slow but works, while clients write without a break.
+
+use crate::fixture::{DEADLINE, RoleFixture, assert_single_owner, start_fixture_with};
+use crate::pauses::BucketWitness;
+use lab::quorate::{Address, GROUP, STATE_DIR};
+use lab::{SyncLatency, or_skip, wait};
+use std::panic::{AssertUnwindSafe, catch_unwind, resume_unwind};
+use std::sync::atomic::{AtomicBool, Ordering};
+use std::time::Duration;
+
+const WRITERS: usize = 2;
+
+/// Runs `test` while clients write through n1.
+fn during_writes(fixture: &RoleFixture, test: impl FnOnce()) {
+    let (cluster, lab, is_done) = (&fixture.cluster, &fixture.lab, AtomicBool::new(false));
+    std::thread::scope(|scope| {
+        for _ in 0..WRITERS {
+            scope.spawn(|| {
+                for value in (0..).take_while(|_| !is_done.load(Ordering::Relaxed)) {
+                    cluster.json(lab, "n1", &["db", "set", "Test", "a", &value.to_string()]).unwrap();
+                }
+            });
+        }
+        let result = catch_unwind(AssertUnwindSafe(test));
+        is_done.store(true, Ordering::Relaxed);
+        result.unwrap_or_else(|panic| resume_unwind(panic));
+    });
+}
+
+fn wait_for_node(fixture: &RoleFixture, node: &str, field: &str, value: impl Into<serde_json::Value>) {
+    let value = value.into();
+    wait::until(&format!("{field} of {node} is {value}"), DEADLINE, || {
+        (fixture.cluster.json(&fixture.lab, "n1", &["node", "show", node]).ok()?[field] == value).then_some(())
+    });
+}
+
+/// Makes n1 the leader and the owner, and switches `node` off. Returns the latency for its next start.
+fn power_off(fixture: &RoleFixture, node: &str) -> Option<SyncLatency> {
+    let latency = or_skip(SyncLatency::build(&fixture.lab, STATE_DIR))?;
+    fixture.cluster.json(&fixture.lab, "n1", &["group", "move", GROUP, "n1"]).unwrap();
+    fixture.settle_with_leader(true);
+    fixture.lab.power_off(node);
+    wait_for_node(fixture, node, "state", "Down");
+    Some(latency)
+}
+
+fn boot(fixture: &RoleFixture, node: &str, latency: &SyncLatency) {
+    fixture.lab.power_on(node);
+    fixture.cluster.start_with(&fixture.lab, node, &[latency.variable()]);
+    wait_for_node(fixture, node, "state", "Up");
+}
+
+#[test]
+#[ignore = "slow: ./check full ignored"]
+fn slow_node_joins_and_gets_its_vote_back() {
+    let Some(fixture) = start_fixture_with(3, Address::Resource, |_, _| Ok(())) else { return };
+    let Some(latency) = power_off(&fixture, "n3") else { return };
+    wait_for_node(&fixture, "n3", "is_voter", false);
+    latency.set(Duration::from_millis(1_500)).unwrap();
+    during_writes(&fixture, || {
+        boot(&fixture, "n3", &latency);
+        wait_for_node(&fixture, "n3", "is_voter", true);
+    });
+}
+
+#[test]
+#[ignore = "slow: ./check full ignored"]
+fn leader_returns_the_witness_vote_for_a_slow_node() {
+    let Some(fixture) = start_fixture_with(2, Address::Resource, |_, _| Ok(())) else { return };
+    let witness = BucketWitness::start(&fixture.lab);
+    let Some(latency) = power_off(&fixture, "n2") else { return };
+    latency.set(Duration::from_millis(800)).unwrap();
+    during_writes(&fixture, || {
+        boot(&fixture, "n2", &latency);
+        witness.wait_until_free(&fixture.lab);
+    });
+}
+
+/// Two writes of 3 s put the node behind for long enough to lose its lease, but not to be removed.
+#[test]
+#[ignore = "slow: ./check full ignored"]
+fn group_fails_over_from_a_node_that_is_behind_now_and_then() {
+    let Some(fixture) = start_fixture_with(3, Address::Resource, |_, _| Ok(())) else { return };
+    let Some(latency) = power_off(&fixture, "n3") else { return };
+    boot(&fixture, "n3", &latency);
+    fixture.cluster.json(&fixture.lab, "n1", &["group", "move", GROUP, "n3"]).unwrap();
+    assert_eq!(fixture.settle(), "n3");
+    during_writes(&fixture, || {
+        let slow_down = |_: &str| latency.set(Duration::from_secs(3)).unwrap();
+        assert_single_owner(&fixture.inject("n3", slow_down, |owner| owner != "n3"));
+    });
+    let log = std::fs::read_to_string(fixture.lab.node("n1").log("service")).unwrap();
+    assert_eq!(log.matches("does not keep up with the log").count(), 1, "{log}");
+}
