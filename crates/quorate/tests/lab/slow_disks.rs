@@ -92,3 +92,25 @@ fn group_fails_over_from_a_node_that_is_behind_now_and_then() {
     let log = std::fs::read_to_string(fixture.lab.node("n1").log("service")).unwrap();
     assert_eq!(log.matches("does not keep up with the log").count(), 1, "{log}");
 }
+
+#[test]
+#[ignore = "slow: ./check full ignored"]
+fn slow_follower_hands_over_unless_its_successor_would_be_late() {
+    let Some(fixture) = start_fixture_with(3, Address::Resource, |_, _| Ok(())) else { return };
+    let Some(latency) = power_off(&fixture, "n3") else { return };
+    boot(&fixture, "n3", &latency);
+    latency.set(Duration::from_millis(500)).unwrap();
+    during_writes(&fixture, || {
+        for _ in 0..3 {
+            fixture.cluster.json(&fixture.lab, "n3", &["node", "hand-over"]).unwrap();
+        }
+        latency.set(Duration::from_millis(1_300)).unwrap();
+        // Each read waits for a write of that node.
+        for _ in 0..3 {
+            fixture.cluster.json(&fixture.lab, "n3", &["cluster", "show"]).unwrap();
+        }
+        let refusal = fixture.cluster.json(&fixture.lab, "n3", &["node", "hand-over"]).unwrap_err();
+        assert!(refusal.0.contains("more than 1 s per write"), "{refusal}");
+        assert_eq!(fixture.cluster.json(&fixture.lab, "n3", &["node", "status"]).unwrap()["hand_overs"], 3);
+    });
+}

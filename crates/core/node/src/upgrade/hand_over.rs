@@ -15,6 +15,8 @@ const PROPOSAL_RETRY_MS: u64 = 200;
 const TRANSFER_RETRY_MS: u64 = 500;
 /// A hand-over that is not ready within this time is cancelled. Nothing irreversible has happened by then.
 const READY_TIMEOUT_MS: u64 = 5_000;
+/// Time after the request from which new entries are accepted again. Other nodes may be waiting for this log.
+const FLUSH_TIMEOUT_MS: u64 = 2 * READY_TIMEOUT_MS;
 
 /// State that a program passes to its successor, besides descriptors and secrets (leases 14).
 #[derive(Clone, PartialEq, Debug, Default)]
@@ -154,6 +156,13 @@ impl Node {
                 }
             }
         }
+    }
+
+    /// Returns whether the log must take no new entries, because the hand-over waits only for an idle disk. While
+    /// clients write, it would never be idle. Leaders and clients repeat what is dropped.
+    pub(crate) fn is_flushing_log(&self, now: BootTime) -> bool {
+        self.hand_overs.request.as_ref().is_some_and(|request| now < request.since.plus_ms(FLUSH_TIMEOUT_MS))
+            && self.hand_over_step(now) == HandOverStep::Ready
     }
 
     /// Returns the state for the successor. Call it only after the last input has been handled.

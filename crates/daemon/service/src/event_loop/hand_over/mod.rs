@@ -83,6 +83,11 @@ impl EventLoop {
             let message = "This node is not a member of the cluster now, so there is nothing to hand over: restart its service instead";
             return Err(refusal(message).next("systemctl restart quorate"));
         }
+        if self.node.is_handing_over() {
+            return Err(
+                refusal("The cluster has not recorded the end of the last hand-over yet").next("quorate status")
+            );
+        }
         Ok(())
     }
 
@@ -141,6 +146,13 @@ impl EventLoop {
                 self.node.handle(now, Input::HandOverFailed);
                 let message = "The service was not replaced: its resources are being taken offline";
                 self.refuse_hand_over(Refusal::new(Win32Code::ERROR_INVALID_STATE, message).next("quorate status"));
+            }
+            HandOverStep::Ready if self.is_disk_too_slow_for_successor() => {
+                self.node.handle(now, Input::HandOverFailed);
+                let message = "The service was not replaced: its disk takes more than 1 s per write, so the new \
+                               program would lose its lease while it starts; a restart moves the groups to other nodes first";
+                let refusal = Refusal::new(Win32Code::ERROR_INVALID_STATE, message);
+                self.refuse_hand_over(refusal.next("systemctl restart quorate"));
             }
             HandOverStep::Ready if self.is_log_flushed() => self.hand_over(inbox),
             HandOverStep::Ready => {}
