@@ -1,7 +1,7 @@
 //! Implements `quorate check`: one line and an exit status, for monitoring systems. Errors are reported in the same
 //! format.
 
-use super::status::{StaleState, fetch_status};
+use super::status::{StaleState, fetch_service_status, fetch_status};
 use crate::args::Global;
 use crate::args::monitoring::check::Check;
 use crate::connection;
@@ -64,7 +64,7 @@ async fn run_check(args: &Check, global: &Global, output: &Output) -> Result<Che
     let client = connection::open(global, output).await?;
     let view = match &args.group {
         Some(group) => check_group(&client, group).await?,
-        None if args.this_node => check_node(&StatusView::from(client.status().await?)),
+        None if args.this_node => check_node(&fetch_service_status(&client).await?),
         None => check_cluster(&client).await?,
     };
     view.with_thresholds(&args.warning, &args.critical).map_err(|error| Failure::usage(error.to_string()))

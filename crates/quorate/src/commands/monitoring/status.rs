@@ -9,9 +9,13 @@ use client::{Client, Consistency, Finding, NodeView, Severity};
 use model::watchdog::HYPERVISOR_CHECK;
 use model::{NodeState, Refusal, Win32Code};
 use std::time::Duration;
+use tokio::time::{Instant, sleep};
 
 /// Timeout for the validation findings, so that a hung machine does not block the rest of the status.
 pub(crate) const VALIDATION_TIMEOUT: Duration = Duration::from_secs(2);
+/// Longest wait for a leader during a hand-over. The cluster may really have lost its quorum.
+const HAND_OVER_TIMEOUT: Duration = Duration::from_secs(3);
+const HAND_OVER_POLL_INTERVAL: Duration = Duration::from_millis(20);
 
 /// Prints the connected service's local status.
 pub(crate) async fn node_status(session: &Session<'_>) -> Result<Outcome, Failure> {
@@ -34,7 +38,7 @@ pub(crate) async fn cluster_status(session: &Session<'_>, check: bool) -> Result
 /// Fetches the status of the connected service and the cluster overview. Without quorum, returns the node's last known
 /// state.
 pub(crate) async fn fetch_status(client: &Client) -> Result<(StatusView, Overview), Refusal> {
-    let service = StatusView::from(client.status().await?);
+    let service = fetch_service_status(client).await?;
     let overview = match service.leader {
         Some(_) => fetch_overview(client).await,
         None => Err(Refusal::new(Win32Code::ERROR_CLUSTER_NO_QUORUM, "")),
@@ -52,6 +56,19 @@ pub(crate) async fn fetch_status(client: &Client) -> Result<(StatusView, Overvie
         node.state = NodeState::Joining.name().into();
     }
     Ok((service, overview))
+}
+
+/// Gives the successor in a hand-over time to find the leader, so that an upgrade raises no false alarm.
+pub(super) async fn fetch_service_status(client: &Client) -> Result<StatusView, Refusal> {
+    let deadline = Instant::now() + HAND_OVER_TIMEOUT;
+    loop {
+        let status = client.status().await?;
+        let is_connecting = status.handing_over && (status.leader.is_empty() || !status.member);
+        if !is_connecting || Instant::now() >= deadline {
+            return Ok(status.into());
+        }
+        sleep(HAND_OVER_POLL_INTERVAL).await;
+    }
 }
 
 /// Returns whether `node` still describes an earlier run of the service. After a power loss, that run and its groups

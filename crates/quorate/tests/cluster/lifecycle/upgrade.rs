@@ -67,6 +67,21 @@ fn application_survives_repeated_hand_overs() {
 }
 
 #[test]
+fn checks_pass_during_hand_overs() {
+    let dir = tempfile::tempdir().unwrap();
+    let services = bootstrap_with_short_lease(dir.path(), 3);
+    services.json(1, &["cluster", "transfer-leader", "n1"]);
+    let check = || services.json(3, &["check", "--this-node"]);
+    wait_until("it has a lease", DEADLINE, || services.try_json(3, &["check", "--this-node"]));
+    std::thread::scope(|scope| {
+        let hand_overs = scope.spawn(|| (0..HAND_OVERS).for_each(|_| drop(services.json(3, &["node", "hand-over"]))));
+        while !hand_overs.is_finished() {
+            check();
+        }
+    });
+}
+
+#[test]
 fn leader_and_single_node_can_hand_over() {
     let dir = tempfile::tempdir().unwrap();
     let mut services = bootstrap_with_short_lease(dir.path(), 3);
