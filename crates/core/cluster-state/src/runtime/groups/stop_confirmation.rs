@@ -18,8 +18,11 @@ impl Apply<'_> {
         let mut waiting = self.state.groups_with_leftovers_on(node);
         let failed = BTreeSet::from_iter(released.iter().filter(|(_, epoch)| *epoch == NOT_RELEASED).map(|it| it.0));
         if failed.is_empty() {
-            // A group that is not listed has never run under this host, but may have under one that it has replaced.
-            waiting.retain(|group| released.iter().any(|(listed, _)| listed == group));
+            // A group that is not listed has never run under this host, but may have under one that it has replaced. Both
+            // old and new hosts terminate such a group, but only a new one lists it if that fails.
+            if self.state.host_of(node).is_none_or(|host| host.version < Feature::StopConfirmation.since()) {
+                waiting.retain(|group| released.iter().any(|(listed, _)| listed == group));
+            }
             self.clear_leftovers(waiting, message!(NodeHasReleased { node: name_of_node(self.state, node) }));
         } else if self.state.supports(Feature::StopConfirmation) {
             waiting.retain(|group| self.state.has_part_in(*group, node, &failed));
