@@ -4,6 +4,7 @@
 
 use crate::api_handle::ClientApi;
 use crate::router::outcome_unknown;
+use crate::runtime::published_state::has_lease_outage;
 use crate::tasks::lease_outage;
 use cluster_state::State;
 use cluster_state::command::{Command, GroupCommand, ResourceCommand};
@@ -30,7 +31,7 @@ pub(super) fn applies_to(api: &ClientApi, state: &State, command: &Command) -> b
         Command::Group(GroupCommand::Online { .. } | GroupCommand::Move { .. })
             | Command::Resource(ResourceCommand::Online { .. })
     );
-    claims_online && (!api.is_member(state) || lease_outage::is_reported(state))
+    claims_online && (!api.is_member(state) || has_lease_outage(state))
 }
 
 /// Returns the states to confirm, if there are any. Call it before the command is executed.
@@ -38,7 +39,7 @@ pub(super) async fn find(api: &ClientApi, command: &Command) -> Result<Option<Un
     let state = &api.router.read().await?.state;
     let is_online = |found: &Unconfirmed| found.resources.iter().any(|(_, state, _)| *state == ResourceState::Online);
     let found = group_of(state, command).map(|group| Unconfirmed::of(state, group)).filter(is_online);
-    if found.is_some() && lease_outage::is_reported(state) {
+    if found.is_some() && has_lease_outage(state) {
         return Err(lease_outage::refusal());
     }
     Ok(found.filter(|_| lists_predecessor(api, state)))

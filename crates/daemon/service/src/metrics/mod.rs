@@ -124,7 +124,8 @@ mod tests {
         let quorum = |state| parse_page(&render(&node(), &published(state, 1), MetricsScope::All))["quorate_quorum"];
         let mut state = with_group();
         assert_eq!(quorum(state.clone()), 1.0);
-        let fault = HealthFault { id: crate::LEASE_OUTAGE_FAULT.into(), ..HealthFault::default() };
+        let fault =
+            HealthFault { id: crate::runtime::published_state::LEASE_OUTAGE_FAULT.into(), ..HealthFault::default() };
         apply_ok(&mut state, Command::Cluster(ClusterCommand::AddHealthFault(fault)));
         assert_eq!(quorum(state), 0.0);
     }

@@ -13,6 +13,14 @@ use std::collections::BTreeSet;
 use std::sync::Arc;
 use tokio::sync::watch;
 
+/// Id of the health fault that says that no node gets a lease.
+pub const LEASE_OUTAGE_FAULT: &str = "no-leases";
+
+/// Returns whether no node gets a lease, in which case the states of nodes and groups are stale.
+pub fn has_lease_outage(state: &State) -> bool {
+    state.health_faults().iter().any(|fault| fault.id == LEASE_OUTAGE_FAULT)
+}
+
 #[derive(Clone)]
 pub struct PublishedState {
     pub state: State,

@@ -4,6 +4,7 @@
 
 use crate::api_handle::ClientApi;
 use crate::peers::new_request_id;
+use crate::runtime::published_state::{LEASE_OUTAGE_FAULT, has_lease_outage};
 use crate::system::clock::boot_time;
 use cluster_state::State;
 use cluster_state::command::{ClusterCommand, Command};
@@ -11,9 +12,6 @@ use model::health::HealthFault;
 use model::{NodeId, Refusal, Win32Code};
 use std::time::Duration;
 use tokio::time::sleep;
-
-/// Id of the health fault.
-pub const LEASE_OUTAGE_FAULT: &str = "no-leases";
 
 const IDLE_INTERVAL: Duration = Duration::from_secs(1);
 /// Shorter than the half lease after which a leader without UDP resigns, so that no leadership is missed.
@@ -31,7 +29,7 @@ pub async fn watch(api: ClientApi) {
     loop {
         sleep(if outage_ms == 0 { IDLE_INTERVAL } else { OUTAGE_INTERVAL }).await;
         let published = api.router.latest.get();
-        if is_reported(&published.state) {
+        if has_lease_outage(&published.state) {
             outage_ms = 0;
             if api.contacts.is_recent(published.state.index()) {
                 execute(&api, ClusterCommand::RemoveHealthFault { id: LEASE_OUTAGE_FAULT.into() }).await;
@@ -52,11 +50,6 @@ pub async fn watch(api: ClientApi) {
             }
         }
     }
-}
-
-/// Returns whether the state has the fault.
-pub(crate) fn is_reported(state: &State) -> bool {
-    state.health_faults().iter().any(|fault| fault.id == LEASE_OUTAGE_FAULT)
 }
 
 /// Returns the refusal for a request that would succeed only because the state is stale.
