@@ -3,7 +3,9 @@
 
 use lab::quorate::{Address, Cluster, Profile};
 use lab::{Lab, Lease, NODES, Outage, Probe, Skip, monotonic_ns, outage, wait};
+use std::panic::{AssertUnwindSafe, catch_unwind, resume_unwind};
 use std::path::Path;
+use std::sync::atomic::{AtomicBool, Ordering};
 use std::sync::{Condvar, Mutex};
 use std::time::Duration;
 
@@ -147,4 +149,22 @@ impl RoleFixture {
 /// Asserts that two owners never responded at the same time.
 pub fn assert_single_owner(observed: &Outage) {
     assert_eq!((observed.dual_responses, observed.late_responses), (0, 0), "two owners answered: {observed:?}");
+}
+
+/// Runs `test` while this many clients write through the node `via` without a break. Every write has to succeed.
+pub fn with_writers<T>(lab: &Lab, cluster: &Cluster, via: &str, writers: usize, test: impl FnOnce() -> T) -> T {
+    let is_done = AtomicBool::new(false);
+    std::thread::scope(|scope| {
+        for _ in 0..writers {
+            scope.spawn(|| {
+                for value in (0..).take_while(|_| !is_done.load(Ordering::Relaxed)) {
+                    cluster.json(lab, via, &["db", "set", "Test", "a", &value.to_string()]).unwrap();
+                }
+            });
+        }
+        // The scope waits for the writers, so they have to stop after a panic too.
+        let result = catch_unwind(AssertUnwindSafe(test));
+        is_done.store(true, Ordering::Relaxed);
+        result.unwrap_or_else(|panic| resume_unwind(panic))
+    })
 }

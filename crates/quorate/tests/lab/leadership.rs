@@ -1,10 +1,9 @@
 //! Tests transfers of the leadership and of groups to a node whose disk is slow.
 
-use crate::fixture::Permit;
+use crate::fixture::{Permit, with_writers};
 use lab::quorate::{Address, Cluster, GROUP, STATE_DIR};
 use lab::{DiskCondition, Lab};
 use std::path::Path;
-use std::sync::atomic::{AtomicBool, Ordering};
 
 /// Starts a cluster in which the disk of n3 can be slowed down. Skips and returns `None` if no such lab can be created.
 fn start_cluster() -> Option<(Lab, Cluster)> {
@@ -19,16 +18,8 @@ fn start_cluster() -> Option<(Lab, Cluster)> {
 
 /// Runs the commands one after the other, while a client writes without a break.
 fn assert_succeed_during_writes(lab: &Lab, cluster: &Cluster, commands: &[&[&str]]) {
-    let is_done = AtomicBool::new(false);
-    let results: Vec<_> = std::thread::scope(|scope| {
-        scope.spawn(|| {
-            for value in (0..).take_while(|_| !is_done.load(Ordering::Relaxed)) {
-                cluster.json(lab, "n2", &["db", "set", "Test", "a", &value.to_string()]).unwrap();
-            }
-        });
-        let results = commands.iter().map(|command| cluster.json(lab, "n2", command).map_err(|why| why.0)).collect();
-        is_done.store(true, Ordering::Relaxed);
-        results
+    let results: Vec<_> = with_writers(lab, cluster, "n2", 1, || {
+        commands.iter().map(|command| cluster.json(lab, "n2", command).map_err(|why| why.0)).collect()
     });
     assert!(results.iter().all(Result::is_ok), "{results:#?}");
 }

@@ -1,30 +1,16 @@
 //! Tests a node whose disk is slow but works, while clients write without a break.
 
-use crate::fixture::{DEADLINE, RoleFixture, assert_single_owner, start_fixture_with};
+use crate::fixture::{DEADLINE, RoleFixture, assert_single_owner, start_fixture_with, with_writers};
 use crate::pauses::BucketWitness;
 use lab::quorate::{Address, GROUP, STATE_DIR};
 use lab::{SyncLatency, or_skip, wait};
-use std::panic::{AssertUnwindSafe, catch_unwind, resume_unwind};
-use std::sync::atomic::{AtomicBool, Ordering};
 use std::time::Duration;
 
 const WRITERS: usize = 2;
 
 /// Runs `test` while clients write through n1.
 fn during_writes(fixture: &RoleFixture, test: impl FnOnce()) {
-    let (cluster, lab, is_done) = (&fixture.cluster, &fixture.lab, AtomicBool::new(false));
-    std::thread::scope(|scope| {
-        for _ in 0..WRITERS {
-            scope.spawn(|| {
-                for value in (0..).take_while(|_| !is_done.load(Ordering::Relaxed)) {
-                    cluster.json(lab, "n1", &["db", "set", "Test", "a", &value.to_string()]).unwrap();
-                }
-            });
-        }
-        let result = catch_unwind(AssertUnwindSafe(test));
-        is_done.store(true, Ordering::Relaxed);
-        result.unwrap_or_else(|panic| resume_unwind(panic));
-    });
+    with_writers(&fixture.lab, &fixture.cluster, "n1", WRITERS, test);
 }
 
 fn wait_for_node(fixture: &RoleFixture, node: &str, field: &str, value: impl Into<serde_json::Value>) {
