@@ -215,6 +215,11 @@ impl Message {
         self.kind == 1
     }
 
+    /// Returns whether the receiver has to write entries. Read index messages have an entry too, but only as context.
+    pub fn appends_entries(&self) -> bool {
+        self.is_append() && !self.entries.is_empty()
+    }
+
     /// Returns whether this is a response to an append message.
     pub fn is_append_response(&self) -> bool {
         self.kind == 2

@@ -277,7 +277,7 @@ impl Node {
             Input::KeyMismatch { by } => self.handle_key_mismatch(by),
             Input::LeftBehind { by } => self.handle_left_behind(by),
             Input::PeersContacted => self.stale_log_guard.has_contacted_peers = true,
-            Input::Message(message) if !message.entries.is_empty() && self.is_flushing_log(now.boot) => {}
+            Input::Message(message) if message.appends_entries() && self.is_flushing_log(now.boot) => {}
             Input::Message(message) => {
                 self.lag.handle_message(now.boot, message.from);
                 self.note_contact(now.boot, VoterId::from_u64(message.from).node);

@@ -1,6 +1,7 @@
 //! Tests with several node cores.
 
 mod fixture;
+mod hand_over;
 mod internal_errors;
 mod joining;
 mod replay;
