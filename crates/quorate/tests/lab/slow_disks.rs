@@ -90,13 +90,10 @@ fn slow_follower_hands_over_unless_its_successor_would_be_late() {
         for _ in 0..3 {
             fixture.cluster.json(&fixture.lab, "n3", &["node", "hand-over"]).unwrap();
         }
-        latency.set(Duration::from_millis(1_300)).unwrap();
-        // Each read waits for a write of that node.
-        for _ in 0..3 {
-            fixture.cluster.json(&fixture.lab, "n3", &["cluster", "show"]).unwrap();
-        }
-        let refusal = fixture.cluster.json(&fixture.lab, "n3", &["node", "hand-over"]).unwrap_err();
-        assert!(refusal.0.contains("more than 1 s per write"), "{refusal}");
-        assert_eq!(fixture.cluster.json(&fixture.lab, "n3", &["node", "status"]).unwrap()["hand_overs"], 3);
     });
+    // No write of the log reveals the new latency.
+    latency.set(Duration::from_millis(1_300)).unwrap();
+    let refusal = fixture.cluster.json(&fixture.lab, "n3", &["node", "hand-over"]).unwrap_err();
+    assert!(refusal.0.contains("more than 1 s per write"), "{refusal}");
+    assert_eq!(fixture.cluster.json(&fixture.lab, "n3", &["node", "status"]).unwrap()["hand_overs"], 3);
 }

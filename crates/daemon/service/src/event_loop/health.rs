@@ -11,11 +11,6 @@ use node::leader::health::LeaderHealth;
 use node::{EndCause, Input, Now};
 use std::collections::VecDeque;
 
-/// A starting program syncs five times. With writes slower than this, it falls behind the log meanwhile (leases 18).
-const SLOW_WRITE_MS: u64 = 1_000;
-/// Fewer slow writes may be a moment's load, such as the installation of the package.
-const SLOW_WRITES_MIN: u32 = 3;
-
 /// Health and shutdown state of this service. Starts empty.
 #[derive(Default)]
 pub struct HealthState {
@@ -36,9 +31,6 @@ pub struct HealthState {
     pub(crate) eviction_reported_at: Option<BootTime>,
     /// Batches that are not durable yet, with the time they were queued.
     pub(crate) unwritten: VecDeque<(u64, BootTime)>,
-    pub(crate) persisted_at: BootTime,
-    /// Number of the latest writes in a row that took longer than `SLOW_WRITE_MS`.
-    pub(crate) slow_writes: u32,
     pub(crate) fitness: LeaderHealth,
     pub(crate) lease_ms: u64,
     pub(crate) delay_ms: u64,
@@ -59,13 +51,7 @@ pub(crate) struct LoggedStatus {
 impl EventLoop {
     pub(crate) fn track_persisted(&mut self, input: &Input) {
         if let Input::Persisted(number) = input {
-            let (health, now) = (&mut self.loop_state.health, crate::system::clock::boot_time());
-            if let Some((_, queued_at)) = health.unwritten.front() {
-                let is_slow = now > health.persisted_at.max(*queued_at).plus_ms(SLOW_WRITE_MS);
-                health.slow_writes = if is_slow { health.slow_writes + 1 } else { 0 };
-            }
-            health.persisted_at = now;
-            let unwritten = &mut health.unwritten;
+            let unwritten = &mut self.loop_state.health.unwritten;
             while unwritten.front().is_some_and(|(oldest, _)| oldest <= number) {
                 unwritten.pop_front();
             }
@@ -74,11 +60,6 @@ impl EventLoop {
 
     pub(crate) fn track_batch(&mut self, number: u64) {
         self.loop_state.health.unwritten.push_back((number, crate::system::clock::boot_time()));
-    }
-
-    /// Returns whether the successor in a hand-over would lose its lease while it starts.
-    pub(crate) fn is_disk_too_slow_for_successor(&self) -> bool {
-        self.loop_state.health.slow_writes >= SLOW_WRITES_MIN
     }
 
     /// Returns whether every queued batch is durable.

@@ -461,7 +461,7 @@ impl ServiceContext {
             instance: self.instance,
             incarnation: self.identity.incarnation,
             release_seed: self.identity.release_seed,
-            lock,
+            lock: lock.into(),
             stop,
             client_socket: listeners.unix.try_clone()?,
             peer_listener: listeners.peer.try_clone()?,

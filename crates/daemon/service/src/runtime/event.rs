@@ -28,6 +28,10 @@ pub enum ProbeError {
     HostProtocol(u32),
     #[error("it does not support the hand-over format of this version")]
     HandOverFormat,
+    #[error("its disk takes more than 1 s per write, so the new program would lose its lease while it starts")]
+    SlowDisk,
+    #[error("its disk cannot be written: {0}")]
+    Disk(std::io::Error),
 }
 
 pub enum Event {

@@ -6,13 +6,14 @@
 mod descriptors;
 mod inherited;
 mod memory;
+mod preflight;
 
 pub use inherited::Inherited;
 
 use crate::event_loop::EventLoop;
 use crate::heartbeat::PausedHeartbeats;
 use crate::host::PausedHost;
-use crate::runtime::event::{Event, EventSender, HandOverResponder, ProbeError};
+use crate::runtime::event::{Event, HandOverResponder, ProbeError};
 use crate::runtime::signals::StopRequests;
 use bytes::Bytes;
 use cluster_state::runtime::HAND_OVER_MS_MAX;
@@ -27,6 +28,7 @@ use std::net::TcpListener;
 use std::os::fd::{AsFd, BorrowedFd};
 use std::os::unix::net::UnixListener;
 use std::path::PathBuf;
+use std::sync::Arc;
 use std::sync::mpsc::Receiver;
 
 /// Flag that tells the next program that it is a successor.
@@ -38,7 +40,7 @@ pub struct HandOverAssets {
     pub instance: Guid,
     pub incarnation: Incarnation,
     pub release_seed: [u8; 32],
-    pub lock: File,
+    pub lock: Arc<File>,
     /// Not passed on: a service that was asked to stop has no successor.
     pub stop: StopRequests,
     pub client_socket: UnixListener,
@@ -54,7 +56,7 @@ pub struct HandOverState {
 }
 
 impl EventLoop {
-    /// Starts a hand-over by checking whether the installed program is compatible.
+    /// Starts a hand-over by checking whether the installed program can take over.
     pub(crate) fn start_hand_over(&mut self, responder: HandOverResponder) {
         if let Err(refusal) = self.check_hand_over() {
             // The caller may be gone.
@@ -65,8 +67,10 @@ impl EventLoop {
             Err(error) => return drop(responder.send(Err(incompatible_refusal(&error)))),
         };
         self.loop_state.hand_over = HandOverState { responder: Some(responder), program: program.clone() };
-        let (events, protocol) = (self.events.clone(), self.host.protocol());
-        crate::runtime::log_writer::spawn_thread("next version", move || probe_program(&program, protocol, &events));
+        let (events, protocol, lock) = (self.events.clone(), self.host.protocol(), self.hand_over_assets.lock.clone());
+        crate::runtime::log_writer::spawn_thread("next version", move || {
+            events.send(Event::NextProgramProbed(preflight::check(&program, protocol, &lock)));
+        });
     }
 
     fn check_hand_over(&self) -> std::result::Result<(), Refusal> {
@@ -99,6 +103,9 @@ impl EventLoop {
         let versions = match result {
             Ok(versions) => versions,
             Err(ProbeError::Query(error)) => return self.refuse_hand_over(unusable_refusal(&error)),
+            Err(error @ (ProbeError::SlowDisk | ProbeError::Disk(_))) => {
+                return self.refuse_hand_over(disk_refusal(&error));
+            }
             Err(error) => return self.refuse_hand_over(incompatible_refusal(&error)),
         };
         match self.node.state().check_runnable(versions) {
@@ -146,13 +153,6 @@ impl EventLoop {
                 self.node.handle(now, Input::HandOverFailed);
                 let message = "The service was not replaced: its resources are being taken offline";
                 self.refuse_hand_over(Refusal::new(Win32Code::ERROR_INVALID_STATE, message).next("quorate status"));
-            }
-            HandOverStep::Ready if self.is_disk_too_slow_for_successor() => {
-                self.node.handle(now, Input::HandOverFailed);
-                let message = "The service was not replaced: its disk takes more than 1 s per write, so the new \
-                               program would lose its lease while it starts; a restart moves the groups to other nodes first";
-                let refusal = Refusal::new(Win32Code::ERROR_INVALID_STATE, message);
-                self.refuse_hand_over(refusal.next("systemctl restart quorate"));
             }
             HandOverStep::Ready if self.is_log_flushed() => self.hand_over(inbox),
             HandOverStep::Ready => {}
@@ -247,19 +247,14 @@ fn successor_args() -> Vec<OsString> {
     given.chain([OsString::from(SUCCESSOR_FLAG)]).collect()
 }
 
-fn probe_program(program: &std::path::Path, protocol: u32, events: &EventSender) {
-    let result = match resource_host::versions::query(program) {
-        Err(error) => Err(ProbeError::Query(error)),
-        Ok(versions) if !versions.host_protocols.contains(&protocol) => Err(ProbeError::HostProtocol(protocol)),
-        Ok(versions) if !versions.hand_over_formats.contains(&FORMAT_VERSION) => Err(ProbeError::HandOverFormat),
-        Ok(versions) => Ok(versions.levels),
-    };
-    events.send(Event::NextProgramProbed(result));
-}
-
 fn stopping_refusal() -> Refusal {
     let message = "The service was asked to stop, so it is not replaced by another program";
     Refusal::new(Win32Code::ERROR_INVALID_STATE, message).next("systemctl start quorate")
+}
+
+fn disk_refusal(error: &ProbeError) -> Refusal {
+    let message = format!("The service was not replaced: {error}; a restart moves the groups to other nodes first");
+    Refusal::new(Win32Code::ERROR_INVALID_STATE, message).next("systemctl restart quorate")
 }
 
 fn unusable_refusal(reason: &dyn std::fmt::Display) -> Refusal {
