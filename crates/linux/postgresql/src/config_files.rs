@@ -14,6 +14,8 @@ use resource_schema::types::postgresql::parse_setting;
 use std::path::{Path, PathBuf};
 
 pub(crate) const REPLICATION_USER: &str = "quorate_replication";
+/// The name of a standby that streams without confirming anything, such as one that is not consistent yet.
+pub(crate) const RECOVERY_NAME: &str = "quorate_recovery";
 /// No standby has this name, so that commits wait unless the record says otherwise.
 const NOBODY: &str = "quorate_nobody";
 const DEFAULT_SOCKET_DIRECTORY: &str = "/var/run/postgresql";

@@ -1,7 +1,7 @@
 //! Promotes the server, applies each new quorum, and reports when that quorum has confirmed all earlier writes.
 
 use super::{BUSY, IDLE, Supervisor, Topic};
-use crate::config_files::{REPLICATION_USER, RoleSettings, standby_name};
+use crate::config_files::{RECOVERY_NAME, REPLICATION_USER, RoleSettings, standby_name};
 use crate::connection::{Connection, Endpoint};
 use crate::data_directory::remove;
 use crate::error::{Error, Result};
@@ -21,6 +21,8 @@ const STANDBY_GRACE: Duration = Duration::from_secs(3);
 const REPORT_INTERVAL: Duration = Duration::from_secs(2);
 /// The first checkpoint waits this long, so that it does not slow down the failover.
 const CHECKPOINT_DELAY: Duration = Duration::from_secs(1);
+/// Writes and flushes a record that changes nothing.
+const WRITE_RECORD: &str = "SELECT pg_logical_emit_message(true, 'quorate', '')";
 const REWIND_FUNCTIONS: [&str; 4] = [
     "pg_ls_dir(text, boolean, boolean)",
     "pg_stat_file(text, boolean)",
@@ -251,8 +253,7 @@ impl State {
         if self.barrier.is_none_or(|(id, _)| id != quorum.id)
             && (quorum.required == 0 || self.synchronous_checkpoint.is_done(endpoint).await)
         {
-            self.barrier =
-                Some((quorum.id, connection.row("SELECT pg_logical_emit_message(true, 'quorate', '')").await?.lsn(0)?));
+            self.barrier = Some((quorum.id, connection.row(WRITE_RECORD).await?.lsn(0)?));
         }
         let standbys = self.streaming_standbys(connection, leadership).await?;
         if let Some((_, lsn)) = self.barrier.filter(|(id, _)| *id == quorum.id)
@@ -273,6 +274,8 @@ impl State {
         // Otherwise the flushed log may end within a record, which a restart would drop.
         if row.lsn(0)? == row.lsn(1)? {
             status.durable_lsn = row.lsn(0)?;
+        } else {
+            flush_for_rewound_standbys(connection).await?;
         }
         Ok(())
     }
@@ -300,6 +303,13 @@ impl State {
         };
         Ok(leadership.eligible.iter().filter_map(progress).collect())
     }
+}
+
+/// A rewound server is consistent once it has replayed up to the insert position that `pg_rewind` saw. At the end of a
+/// page or segment, that position lies behind the next header, so on an idle primary no record would ever reach it.
+async fn flush_for_rewound_standbys(connection: &Connection) -> Result<()> {
+    let is_recovering = format!("SELECT FROM pg_stat_replication WHERE application_name = '{RECOVERY_NAME}'");
+    connection.rows(&format!("{WRITE_RECORD} WHERE EXISTS ({is_recovering})")).await.map(drop)
 }
 
 /// The supervisors' sessions and `pg_rewind` use the database `postgres`.

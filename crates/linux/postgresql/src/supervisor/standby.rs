@@ -2,7 +2,7 @@
 
 use super::decisions::{Join, Remedy, choose_join, choose_remedy, is_in_maintenance};
 use super::{BUSY, IDLE, Supervisor, Topic};
-use crate::config_files::{RoleSettings, quote, standby_name};
+use crate::config_files::{RECOVERY_NAME, RoleSettings, quote, standby_name};
 use crate::connection::{Connection, within};
 use crate::data_directory::remove;
 use crate::error::{Error, Result};
@@ -141,10 +141,7 @@ impl Supervisor {
 
     /// Returns the settings to stream without confirming anything.
     pub(super) fn unnamed_standby(&self, assignment: &Assignment) -> RoleSettings {
-        RoleSettings {
-            primary_conninfo: self.config.conninfo(assignment, "quorate_recovery"),
-            ..RoleSettings::detached()
-        }
+        RoleSettings { primary_conninfo: self.config.conninfo(assignment, RECOVERY_NAME), ..RoleSettings::detached() }
     }
 
     pub(super) fn named_standby(&self, assignment: &Assignment) -> RoleSettings {

@@ -30,6 +30,28 @@ fn database_returns_although_no_server_opens() {
     assert_eq!(it.healthy(), "n3");
 }
 
+/// The switches keep the log at the end of a segment, as `archive_timeout` does on an idle primary.
+#[test]
+#[ignore = "slow: ./check full ignored"]
+fn rewound_replica_joins_an_idle_primary() {
+    let Some(it) = Fixture::with_database(3, "Settings=autovacuum=off") else { return };
+    it.healthy();
+    it.stall(&["n2", "n3"]);
+    it.sh("n1", "sql 'set synchronous_commit = local; create table diverged ()'");
+    it.db.lab.power_off("n1");
+    it.eventually("n2", "sql 'create table if not exists t ()'");
+    let group = it.ok(it.db.cluster.json_any(&it.db.lab, &["group", "show", "DB"]));
+    // The background writer would add one more record within 15 s.
+    it.sh(
+        group["owner"].as_str().unwrap(),
+        "kill -STOP $(sql \"select pid from pg_stat_activity where backend_type = 'background writer'\")
+        printf '%s' 'select pg_switch_wal() \\watch 0.02' | psql -U postgres -h 10.77.0.100 >/dev/null 2>&1 &",
+    );
+    it.ok(it.db.boot("n1", ""));
+    it.healthy();
+    it.sh("n1", "quorate events | grep 'is rewound'");
+}
+
 #[test]
 #[ignore = "slow: ./check full ignored"]
 fn adoption_keeps_unlogged_tables_and_ignores_an_old_recovery_target() {
