@@ -3,7 +3,7 @@
 
 use super::VoterStep;
 use cluster_state::view::quorum_votes::{Elector, Electorate};
-use consensus::io::{ExtraVote, IntroductionStatus, Role, Status, VoterChange};
+use consensus::io::{ExtraVote, IntroductionStatus, Status, VoterChange};
 use model::VoterId;
 use std::cmp::Reverse;
 
@@ -44,14 +44,16 @@ pub(super) fn is_witness_idle(status: &Status) -> bool {
 }
 
 /// Returns true if `me` must not leave yet, because the remaining voters still wait for an extra vote: the witness, or
-/// a second vote of one of them. While `me` is the leader, they may not know yet that they have it.
+/// a second vote of one of them. They may not know that they have it until another node leads, and that election
+/// then needs the vote of `me`.
 pub(crate) fn is_needed_for_quorum(me: VoterId, nodes: &Electorate, status: &Status) -> bool {
     let voters = &status.voters;
     let is_up = |voter: &VoterId| nodes.nodes.iter().any(|elector| elector.voter == *voter && elector.is_active);
     let has_other_voter = voters.nodes().any(|voter| voter != me && is_up(&voter));
     let is_even = voters.voters.contains(&me) && voters.nodes().count().is_multiple_of(2);
     let has_extra = voters.voters.iter().any(|voter| voter.is_extra() && voter.second_of() != Some(me));
-    let awaits_extra = nodes.is_dynamic && is_even && (!has_extra || status.role == Role::Leader);
+    let has_other_leader = status.leader.is_some_and(|leader| leader != me);
+    let awaits_extra = nodes.is_dynamic && is_even && !(has_extra && has_other_leader);
     has_other_voter && (awaits_extra || status.extra.is_withheld)
 }
 

@@ -3,7 +3,7 @@
 use crate::quorum::dynamic_quorum::{VoterPlanner, VoterStep, is_needed_for_quorum};
 use cluster_state::config::topology::Outermost;
 use cluster_state::view::quorum_votes::{Elector, Electorate};
-use consensus::io::{ExtraVote, ExtraVoterStatus, IntroductionStatus, Role, Status, VoterChange, Voters};
+use consensus::io::{ExtraVote, ExtraVoterStatus, IntroductionStatus, Status, VoterChange, Voters};
 use model::{BootTime, NodeId, VoterId};
 
 const PLACE: u16 = 1;
@@ -241,9 +241,10 @@ fn eviction_leaves_the_remaining_node_a_majority() {
 #[test]
 fn node_stays_until_the_rest_has_a_majority() {
     let (one, two, three) = (voter(1), voter(2), voter(3));
+    const NO_LEADER: u32 = 0;
     let is_needed = |voters: &[VoterId], leader: u32, down: &[u32]| {
         let status = Status {
-            role: if leader == 2 { Role::Leader } else { Role::Follower },
+            leader: (leader != NO_LEADER).then(|| voter(leader)),
             voters: Voters { voters: voters.to_vec(), ..Voters::default() },
             ..Status::default()
         };
@@ -253,6 +254,7 @@ fn node_stays_until_the_rest_has_a_majority() {
     assert!(is_needed(&[one, two], 1, &[2, 3]), "the second vote is on its way");
     assert!(!is_needed(&[one, two, VoterId::second(one)], 1, &[2, 3]));
     assert!(is_needed(&[one, two, VoterId::second(one)], 2, &[2, 3]), "node 1 may not know yet that it has it");
+    assert!(is_needed(&[one, two, VoterId::second(one)], NO_LEADER, &[2, 3]), "nor when it asks for votes");
     assert!(!is_needed(&[one, two, three], 1, &[2]));
     assert!(!is_needed(&[one, two, VoterId::second(two)], 1, &[1, 2, 3]), "all stop");
     assert!(!is_needed(&[one], 1, &[2]), "it has no vote");
@@ -260,7 +262,7 @@ fn node_stays_until_the_rest_has_a_majority() {
 
 #[test]
 fn deposed_leader_stays_while_it_holds_the_witness() {
-    let mut status = Status::default();
+    let mut status = Status { leader: Some(voter(1)), ..Status::default() };
     status.voters.voters = vec![voter(1), voter(2), VoterId::witness(1, 1)];
     assert!(!is_needed_for_quorum(voter(2), &electorate(2, &[2], true), &status));
     status.extra.is_withheld = true;
