@@ -4,6 +4,7 @@ use crate::fixture::{DEADLINE, RoleFixture, assert_single_owner, start_fixture_w
 use crate::pauses::BucketWitness;
 use lab::quorate::{Address, GROUP, STATE_DIR};
 use lab::{SyncLatency, or_skip, wait};
+use rustix::process::Signal;
 use std::time::Duration;
 
 const WRITERS: usize = 2;
@@ -96,4 +97,22 @@ fn slow_follower_hands_over_unless_its_successor_would_be_late() {
     let refusal = fixture.cluster.json(&fixture.lab, "n3", &["node", "hand-over"]).unwrap_err();
     assert!(refusal.0.contains("more than 1 s per write"), "{refusal}");
     assert_eq!(fixture.cluster.json(&fixture.lab, "n3", &["node", "status"]).unwrap()["hand_overs"], 3);
+}
+
+/// When n2 is asked to stop, it has not yet learned that n3 is down.
+#[test]
+#[ignore = "slow: ./check full ignored"]
+fn last_node_keeps_quorum_when_a_slow_node_is_stopped_after_another() {
+    let Some(fixture) = start_fixture_with(3, Address::Resource, |_, _| Ok(())) else { return };
+    let Some(latency) = power_off(&fixture, "n2") else { return };
+    boot(&fixture, "n2", &latency);
+    wait_for_node(&fixture, "n2", "is_voter", true);
+    assert_eq!(fixture.settle(), "n1");
+    latency.set(Duration::from_millis(600)).unwrap();
+    let is_service = |process: &lab::Process| fixture.cluster.is_service(process);
+    for node in ["n3", "n2"].map(|node| fixture.lab.node(node)) {
+        node.signal(Signal::TERM, is_service);
+        wait::until("the service exits", DEADLINE, || (!node.processes().iter().any(is_service)).then_some(()));
+    }
+    fixture.cluster.json(&fixture.lab, "n1", &["group", "create", "Written"]).unwrap();
 }

@@ -13,12 +13,15 @@ use node::{Input, Node, Now};
 
 /// Interval at which `Stopping` is proposed again until the state reflects it; the log may have dropped it.
 const RESEND_INTERVAL_MS: u64 = 200;
+/// Delay of the first proposal. After a stall, the signal is handled before the connections that have closed meanwhile.
+const ANNOUNCE_DELAY_MS: u64 = 100;
 /// If the state does not reflect `Stopping` by then, there is no majority that could move the groups.
 const ANNOUNCE_TIMEOUT_MS: u64 = 10_000;
 /// A longer gap between two turns of the event loop means that this machine stalled, which says nothing about the others.
 const STALL_MS: u64 = 1_000;
-/// Time for dynamic quorum to take the vote of a node that has just stopped.
-const VOTE_CHANGE_TIMEOUT_MS: u64 = 7_000;
+/// How long a stopping service waits for the others to get a majority without it, which takes an election and several
+/// writes.
+pub(super) const QUORUM_TIMEOUT_MS: u64 = 30_000;
 /// How long to wait without a leader, in whose absence nothing is moved.
 const LEADERLESS_TIMEOUT_MS: u64 = 1_000;
 const MS_PER_MINUTE: u64 = 60_000;
@@ -29,12 +32,13 @@ const EXTEND_INTERVAL_MS: u64 = crate::system::systemd_notify::TIMEOUT_EXTENSION
 pub(crate) struct ShutdownDrain {
     pub(super) started_at: BootTime,
     polled_at: BootTime,
-    /// Start of the drain, or end of the last stall.
+    /// Start of the drain, or end of the last stall or of the wait for a change of votes.
     running_since: BootTime,
     sent_at: Option<BootTime>,
     leader_seen_at: BootTime,
     /// Time at which systemd's stop timeout was last extended.
     extended_at: Option<BootTime>,
+    has_logged_vote_change: bool,
 }
 
 impl ShutdownDrain {
@@ -46,6 +50,7 @@ impl ShutdownDrain {
             sent_at: None,
             leader_seen_at: now,
             extended_at: None,
+            has_logged_vote_change: false,
         }
     }
 
@@ -108,6 +113,19 @@ impl EventLoop {
         let since_ms = |at: BootTime| now.boot.since_ns(at) / 1_000_000;
         let (waited_ms, leaderless_ms) = (since_ms(drain.started_at), since_ms(drain.leader_seen_at));
         let is_announced = state.is_about_to_stop(me);
+        // The announcement ends all changes of votes if it leaves only one node, so it comes after them.
+        if !is_announced
+            && drain.sent_at.is_none()
+            && waited_ms <= QUORUM_TIMEOUT_MS
+            && !drain.has_expired(state, now.boot)
+            && awaits_vote_change(&self.node, &self.peers, me)
+        {
+            if !std::mem::replace(&mut drain.has_logged_vote_change, true) {
+                tracing::info!("the stop waits until the nodes that are down have lost their votes");
+            }
+            drain.running_since = now.boot;
+            return;
+        }
         let drained = state.is_ready_to_stop(me) && (waited_ms > SIMULTANEOUS_MS || !leaves_busy_minority(state));
         // This may be a pause or a slow election. Otherwise the incarnation ends after FreezeTimeout. The wait is useful
         // even if the resources have been killed: the others may need this node's vote, and its report of the release.
@@ -123,10 +141,10 @@ impl EventLoop {
             }
             return self.start_shutdown(now);
         }
-        let is_due = drain.sent_at.is_none_or(|sent_at| now.boot >= sent_at.plus_ms(RESEND_INTERVAL_MS));
+        let first_at = drain.running_since.plus_ms(ANNOUNCE_DELAY_MS);
+        let is_due = now.boot >= drain.sent_at.map_or(first_at, |sent_at| sent_at.plus_ms(RESEND_INTERVAL_MS));
         if !is_announced
             && is_due
-            && (waited_ms > VOTE_CHANGE_TIMEOUT_MS || !awaits_vote_change(&self.node))
             && let Some(incarnation) = state.active_incarnation(me)
         {
             drain.sent_at = Some(now.boot);
@@ -159,12 +177,15 @@ fn has_stops_to_finish(state: &State, me: NodeId) -> bool {
 }
 
 /// Returns whether this stop would cost the quorum only because nodes that are down still have their votes, as when the
-/// nodes are stopped one after the other.
-fn awaits_vote_change(node: &Node) -> bool {
+/// nodes are stopped one after the other. This node's state may not show the last stop yet, but its connections do.
+fn awaits_vote_change(node: &Node, peers: &Peers, me: NodeId) -> bool {
     let (state, voters) = (node.state(), &node.status().voters);
-    let (all, up) =
-        (voters.nodes().count(), voters.nodes().filter(|it| state.active_incarnation(it.node).is_some()).count());
-    (2..all).contains(&up)
+    let is_up = |id: NodeId| state.active_incarnation(id).is_some() && (id == me || peers.is_connected(id));
+    let (all, up) = (voters.nodes().count(), voters.nodes().filter(|it| is_up(it.node)).count());
+    node.is_member()
+        && have_majority(node, is_up)
+        && state.staying_nodes().filter(|id| is_up(*id)).count() >= 2
+        && up < all
         && 2 * (up - 1) <= all
         && state.electorate().is_dynamic
         && state.staying_nodes().any(|node| state.needs_time_to_stop(node))

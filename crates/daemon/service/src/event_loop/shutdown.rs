@@ -1,6 +1,6 @@
 //! Graceful stop of the service: takes its resources offline and waits until the cluster has recorded the release.
 
-use crate::event_loop::drain::{ShutdownDrain, have_majority, may_vote};
+use crate::event_loop::drain::{QUORUM_TIMEOUT_MS, ShutdownDrain, have_majority, may_vote};
 use crate::event_loop::{EventLoop, ExitReason};
 use model::{BootTime, Feature, NodeId};
 use node::timing::STOP_TIMEOUT_MS;
@@ -8,8 +8,6 @@ use node::{Input, Now};
 
 /// How long a stopping service waits for a leader to record its release; there is none when all nodes stop at once.
 pub(crate) const LEADERLESS_TIMEOUT_MS: u64 = 1_000;
-/// How long it waits for the others to get a majority without it, which takes an election and several writes.
-const QUORUM_TIMEOUT_MS: u64 = 30_000;
 /// An ordinary stop waits for the others too, but not long enough to need an explanation.
 const REPORT_WAIT_AFTER_MS: u64 = 3_000;
 

@@ -132,3 +132,17 @@ fn last_of_the_nodes_that_stop_in_turn_waits_for_its_application() {
     }
     assert!(clean.exists());
 }
+
+#[test]
+fn last_node_keeps_quorum_when_a_node_stalls_while_another_stops() {
+    let dir = tempfile::tempdir().unwrap();
+    let mut services = bootstrap(dir.path(), 3);
+    start_slow_application(&services, dir.path());
+    let stalled = services.node(2).pid();
+    kill(stalled, Signal::STOP);
+    assert!(services.node(1).stop().success());
+    kill(stalled, Signal::TERM);
+    kill(stalled, Signal::CONT);
+    wait_until("n2 has stopped", DEADLINE, || services.node(2).exit_status());
+    services.json(3, &["group", "create", "Written"]);
+}
