@@ -75,6 +75,8 @@ pub enum Feature {
     FaultHistory,
     /// A copy is Pending while its start or stop waits for other groups (policies 33.10).
     PendingCopies,
+    /// The timing of a failover takes the longer lease of a hand-over into account.
+    HandOverTiming,
 }
 
 impl Feature {
@@ -100,6 +102,7 @@ impl Feature {
             | Feature::MountOrder
             | Feature::LinkFailback
             | Feature::FaultHistory
+            | Feature::HandOverTiming
             | Feature::PendingCopies
             | Feature::StorageInUse => Version::FOURTH,
         }

@@ -5,6 +5,7 @@ mod cases;
 mod config_commands;
 mod endless_recovery;
 mod every_command;
+mod failover_timing;
 mod growth;
 mod invariants;
 mod limits;

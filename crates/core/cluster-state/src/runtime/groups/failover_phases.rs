@@ -3,7 +3,7 @@
 use crate::apply::Apply;
 use crate::command::ReportAges;
 use crate::state::State;
-use model::{ClusterTime, GroupId, ResourceId};
+use model::{ClusterTime, Feature, GroupId, NodeId, ResourceId};
 
 /// A start counts as a takeover for this long after the first phase of a failover or move.
 const TAKEOVER_MS: u64 = 3_000;
@@ -55,28 +55,29 @@ impl Phase {
 /// The phases reached so far; empty unless the group is failing over or moving.
 pub type PhaseTimes = Vec<(Phase, ClusterTime)>;
 
+/// When the leader last saw a node that it has removed, and when that node's last lease expired.
+#[derive(Clone, Copy)]
+pub(crate) struct Silence {
+    last_contact: ClusterTime,
+    lease_end: ClusterTime,
+}
+
 impl Apply<'_> {
-    /// Starts timing a failover after the owner's incarnation has ended. `silent_ms` is the time since the leader last
-    /// saw the owner; 0 if the owner reported its own end.
-    pub(crate) fn start_failover_timing(&mut self, group: GroupId, silent_ms: u32) {
+    /// Starts timing a failover after the owner's incarnation has ended. There is no `silence` if the owner reported its
+    /// own end.
+    pub(crate) fn start_failover_timing(&mut self, group: GroupId, silence: Option<Silence>) {
         let has_waited = self.state.group(group).phase_times.last().is_some_and(|(phase, _)| *phase == Phase::LeaseEnd);
         if !has_waited {
-            self.start_wait_timing(group, silent_ms);
+            self.start_wait_timing(group, silence);
         }
         let now = self.state.time;
         self.change_group(group, |group| group.phase_times.push((Phase::Decided, now)));
     }
 
     /// Records the phases before the decision, which comes later for a group that waits for its isolated owner.
-    pub(crate) fn start_wait_timing(&mut self, group: GroupId, silent_ms: u32) {
-        let (now, lease_ms) = (self.state.time, self.state.runtime.lease.current_ms);
-        let mut phases = Vec::new();
-        if silent_ms > 0 {
-            let last_contact = ClusterTime(now.0.saturating_sub(u64::from(silent_ms)));
-            phases.push((Phase::LastContact, last_contact));
-            phases.push((Phase::LeaseEnd, last_contact.plus_ms(lease_ms)));
-        }
-        self.change_group(group, |group| group.phase_times = phases);
+    pub(crate) fn start_wait_timing(&mut self, group: GroupId, silence: Option<Silence>) {
+        let phases = silence.map(|it| vec![(Phase::LastContact, it.last_contact), (Phase::LeaseEnd, it.lease_end)]);
+        self.change_group(group, |group| group.phase_times = phases.unwrap_or_default());
     }
 
     pub(crate) fn start_move_timing(&mut self, group: GroupId) {
@@ -118,6 +119,17 @@ impl Apply<'_> {
 }
 
 impl State {
+    /// Dates the silence of a member that is about to be removed. `silent_ms` is 0 if the leader has never seen it.
+    pub(crate) fn silence_of(&self, node: NodeId, silent_ms: u32) -> Option<Silence> {
+        let (silent_ms, mut lease_ms) = (u64::from(silent_ms), self.runtime.lease.current_ms);
+        if self.supports(Feature::HandOverTiming) {
+            // A node that is removed for lagging was seen while its last lease ran.
+            lease_ms = self.runtime.nodes[&node].lease_ms(lease_ms).min(silent_ms.max(lease_ms));
+        }
+        let last_contact = ClusterTime(self.time.0.saturating_sub(silent_ms));
+        (silent_ms > 0).then(|| Silence { last_contact, lease_end: last_contact.plus_ms(lease_ms) })
+    }
+
     /// Returns whether a resource that has been online before is starting in a failover or move that has just begun.
     pub(crate) fn is_takeover(&self, resource: ResourceId) -> bool {
         let group = self.group(self.config.resource(resource).group);

@@ -8,6 +8,7 @@ use crate::apply::Apply;
 use crate::command::{DownCause, Rejoin};
 use crate::outcome::{Demand, Level, Reply};
 use crate::runtime::events::{IncarnationEnd, describe_down, duration, name_of_group, name_of_node};
+use crate::runtime::groups::failover_phases::Silence;
 use crate::state::State;
 use bytes::Bytes;
 use model::{ClusterTime, Feature, GroupId, Incarnation, NodeId, Refused, Version, message};
@@ -44,7 +45,7 @@ impl NodeRuntime {
 
 impl Apply<'_> {
     /// Removes the node from the membership, and fails over those of its groups that do not wait.
-    pub(super) fn isolate_node(&mut self, node: NodeId, removed: RemovedIncarnation, silent_ms: u32) {
+    pub(super) fn isolate_node(&mut self, node: NodeId, removed: RemovedIncarnation, silence: Option<Silence>) {
         let (name, waiting) = (name_of_node(self.state, node), removed.waiting.clone());
         self.remove_member(node);
         self.change_node(node, |runtime| {
@@ -54,9 +55,9 @@ impl Apply<'_> {
         self.record_node(Level::Error, node, "policies 13.1", message!(NodeIsIsolated { node: name }), Vec::new());
         let mut others = self.state.groups_owned_by(node);
         others.retain(|group| !waiting.contains_key(group));
-        self.fail_over_groups(others, &self.state.describe_silence(node), silent_ms, None);
+        self.fail_over_groups(others, &self.state.describe_silence(node), silence, None);
         for (group, until) in waiting {
-            self.start_wait_timing(group, silent_ms);
+            self.start_wait_timing(group, silence);
             let time = duration(until.since_ms(self.state.time));
             let text = message!(GroupWaitsForOwner { group: name_of_group(self.state, group), node: name, time });
             self.record_group(Level::Warning, group, RULE, text, Vec::new());
@@ -130,7 +131,7 @@ impl Apply<'_> {
         }
         // One transaction can empty a waiting group and delete it.
         groups.retain(|group| self.state.config.groups.contains_key(group));
-        self.fail_over_groups(groups, end, 0, None);
+        self.fail_over_groups(groups, end, None, None);
         if has_ended {
             self.count_unclean_exit(node);
         }

@@ -6,6 +6,7 @@ use crate::command::{Adapter, DownCause};
 use crate::next_command::node_command;
 use crate::outcome::{Level, Reply};
 use crate::runtime::events::{IncarnationEnd, describe_down, describe_power_off, describe_release, name_of_node};
+use crate::runtime::groups::failover_phases::Silence;
 use crate::state::State;
 use bytes::Bytes;
 use imbl::Vector;
@@ -174,12 +175,13 @@ impl Apply<'_> {
         };
         let release_key = self.state.runtime.nodes[&node].release_key.clone();
         let removed = RemovedIncarnation { incarnation, release_key, waiting };
+        let silence = self.state.silence_of(node, silent_ms);
         if !removed.waiting.is_empty() {
-            self.isolate_node(node, removed, silent_ms);
+            self.isolate_node(node, removed, silence);
             return Ok(Reply::Done);
         }
         let end = describe_down(&name_of_node(self.state, node), cause);
-        self.end_incarnation(node, end, silent_ms, None);
+        self.end_incarnation(node, end, silence, None);
         self.count_unclean_exit(node);
         if self.state.version() >= Version::THIRD {
             self.change_node(node, |runtime| runtime.removed = Some(removed));
@@ -204,7 +206,7 @@ impl Apply<'_> {
         let cause = if gave_up { ReleaseCause::Stopped } else { cause };
         let end = |state: &State| describe_release(&name_of_node(state, node), cause, has_leftovers);
         if self.state.is_active(node, incarnation) && self.state.accounts_for_all(node, groups) {
-            self.end_incarnation(node, end(self.state), 0, Some(groups));
+            self.end_incarnation(node, end(self.state), None, Some(groups));
             if cause != ReleaseCause::Stopped {
                 self.count_unclean_exit(node);
             }
@@ -232,7 +234,7 @@ impl Apply<'_> {
         }
         let end = describe_power_off(&name_of_node(self.state, node));
         if runtime.incarnation.is_some() {
-            self.end_incarnation(node, end, 0, Some(&[]));
+            self.end_incarnation(node, end, None, Some(&[]));
             self.count_unclean_exit(node);
         } else {
             self.forget_removed(node, &end);
@@ -253,12 +255,12 @@ impl Apply<'_> {
         &mut self,
         node: NodeId,
         end: IncarnationEnd,
-        silent_ms: u32,
+        silence: Option<Silence>,
         released: Option<&[(GroupId, Epoch)]>,
     ) {
         self.remove_member(node);
         self.record_node(end.level, node, end.rule, end.node_message.clone(), Vec::new());
-        self.fail_over_groups(self.state.groups_owned_by(node), &end, silent_ms, released);
+        self.fail_over_groups(self.state.groups_owned_by(node), &end, silence, released);
     }
 
     /// Marks the node Down. Without any member the cluster has stopped, and no group waits for its owner any more.
@@ -289,7 +291,7 @@ impl Apply<'_> {
         &mut self,
         groups: Vec<GroupId>,
         end: &IncarnationEnd,
-        silent_ms: u32,
+        silence: Option<Silence>,
         released: Option<&[(GroupId, Epoch)]>,
     ) {
         for group in self.state.by_priority(groups) {
@@ -298,7 +300,7 @@ impl Apply<'_> {
             }
             let leftovers = self.state.leftover_wait_for(group, released);
             if !self.state.config.is_copy(group) {
-                self.start_failover_timing(group, silent_ms);
+                self.start_failover_timing(group, silence);
             }
             if released.is_none() {
                 self.note_frozen_predecessor(group);
@@ -343,7 +345,7 @@ impl Apply<'_> {
             && state.groups_owned_by(node).into_iter().all(|group| !state.group_may_be_running(group));
         if is_idle {
             let end = describe_release(&name_of_node(state, node), ReleaseCause::Stopped, false);
-            self.end_incarnation(node, end, 0, Some(&[]));
+            self.end_incarnation(node, end, None, Some(&[]));
         }
     }
 
