@@ -7,10 +7,8 @@ const BATCH_JOB: &str =
     "do \\$\\$ begin for i in 1..100 loop begin insert into t values (i); exception when others then raise; end;
     end loop; perform pg_sleep(600); end \\$\\$";
 
-/// The replicas end at different positions, in a log with a switch and with records of several pages.
-#[test]
-fn database_returns_although_no_server_opens() {
-    let Some(it) = Fixture::with_database(3, "Settings=wal_sender_timeout=0") else { return };
+/// While this job runs, a replica that restarts accepts no connections.
+fn start_batch_job(it: &Fixture) {
     it.sh(
         "n1",
         &format!("sql 'create table t (id int)'; psql -U postgres -h 10.77.0.100 -c \"{BATCH_JOB}\" >/dev/null 2>&1 &"),
@@ -18,6 +16,26 @@ fn database_returns_although_no_server_opens() {
     it.eventually("n1", "sql \"select 1 from pg_stat_activity where wait_event = 'PgSleep'\" | grep 1");
     it.sh("n1", "sql checkpoint; sql 'set synchronous_commit = remote_apply; create table u (t text)'");
     it.eventually("n1", "for node in n2 n3; do sql 'table u' $node; sql checkpoint $node; done");
+}
+
+#[test]
+#[ignore = "slow: ./check full ignored"]
+fn status_says_that_a_replica_accepts_no_readers() {
+    let Some(it) = Fixture::with_database(3, "Settings=autovacuum=off") else { return };
+    start_batch_job(&it);
+    it.db.lab.power_off("n3");
+    it.ok(it.db.boot("n3", ""));
+    it.eventually("n1", "quorate status | grep 'accepts no readers yet'");
+    it.sh("n1", "sql \"select pg_terminate_backend(pid) from pg_stat_activity where wait_event = 'PgSleep'\"");
+    it.sh("n1", "sql checkpoint");
+    assert_eq!(it.healthy(), "n1");
+}
+
+/// The replicas end at different positions, in a log with a switch and with records of several pages.
+#[test]
+fn database_returns_although_no_server_opens() {
+    let Some(it) = Fixture::with_database(3, "Settings=wal_sender_timeout=0") else { return };
+    start_batch_job(&it);
     it.stall(&["n2"]);
     it.sh("n1", "sql 'select pg_switch_wal()'; sql \"select pg_logical_emit_message(false, 'x', repeat('x', 99999))\"");
     it.sh("n1", "sql 'insert into u select generate_series(1, 1000)'");

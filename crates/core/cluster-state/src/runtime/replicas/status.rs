@@ -85,6 +85,9 @@ impl State {
                 problem = Some(if is_alone { "no replica could take over" } else { "commits wait" }.into());
                 (Some(record.timeline), "too few standbys".into())
             }
+            (Status::Standby { .. }, _) if lag_bytes.is_some() && replica.report.details.is_closed => {
+                (Some(record.timeline), "streaming, but accepts no readers yet".into())
+            }
             (Status::Standby { .. }, _) if lag_bytes.is_some() => (Some(record.timeline), "streaming".into()),
             (Status::Standby { .. }, _) => (None, "catching up".into()),
             (Status::Detached { wal, .. }, _) => (Some(wal.end.timeline), format!("detached at {}", wal.end)),
