@@ -263,6 +263,11 @@ impl Node {
         is_needed_for_quorum(self.me, &self.state.electorate(), &self.status)
     }
 
+    /// Returns the members that have been behind the log for seconds. Only the leader knows them.
+    pub fn lagging_members(&self) -> Vec<NodeId> {
+        self.lag.lagging_members(self.me.node, &self.state)
+    }
+
     /// Returns true if this incarnation is Up or Paused in the applied state.
     pub fn is_member(&self) -> bool {
         self.state.active_incarnation(self.me.node) == Some(self.incarnation)

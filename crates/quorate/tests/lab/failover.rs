@@ -1,9 +1,9 @@
 //! Tests failover of a role with an IP address under process, power and network faults: clients see only one owner at a
 //! time. bench/failover measures the durations.
 
-use crate::fixture::{RoleFixture, assert_single_owner, start_fixture};
+use crate::fixture::{DEADLINE, RoleFixture, assert_single_owner, start_fixture};
 use lab::quorate::{Address, GROUP};
-use lab::{Cut, NODES, Networks, Process, Traffic, monotonic_ns};
+use lab::{Cut, NODES, Networks, Process, Traffic, monotonic_ns, wait};
 use rustix::process::Signal;
 
 fn cluster() -> Option<RoleFixture> {
@@ -93,20 +93,41 @@ fn fails_over_when_owner_is_isolated() {
     assert_failover_as_follower_and_leader(&fixture, cut, |owner| fixture.lab.heal(owner, Networks::Both));
 }
 
+fn drop_tcp_of(fixture: &RoleFixture, node: &str) {
+    let pairs = NODES.into_iter().filter(|other| *other != node).flat_map(|other| [(node, other), (other, node)]);
+    let cuts: Vec<_> = pairs.map(|(from, to)| Cut { from, to, traffic: Traffic::Tcp }).collect();
+    fixture.lab.cut(&cuts).unwrap_or_else(|error| panic!("{error}"));
+}
+
 /// The owner's heartbeats pass, but it could neither report a failure nor be told to start anything.
 #[test]
 #[ignore = "slow: ./check full ignored"]
 fn fails_over_when_only_heartbeats_pass() {
     let Some(fixture) = cluster() else { return };
-    let cut = |owner: &str| {
-        let both_ways = |other| [(owner, other), (other, owner)];
-        let pairs = ["n1", "n2", "n3"].into_iter().filter(|other| *other != owner).flat_map(both_ways);
-        let cuts: Vec<_> = pairs.map(|(from, to)| Cut { from, to, traffic: Traffic::Tcp }).collect();
-        fixture.lab.cut(&cuts).unwrap_or_else(|error| panic!("{error}"));
-    };
+    let cut = |owner: &str| drop_tcp_of(&fixture, owner);
     assert_failover_as_follower_and_leader(&fixture, cut, |_| {
         fixture.lab.cut(&[]).unwrap_or_else(|error| panic!("{error}"))
     });
+}
+
+#[test]
+#[ignore = "slow: ./check full ignored"]
+fn status_names_an_owner_without_tcp_whose_group_cannot_move() {
+    let Some(fixture) = cluster() else { return };
+    let (cluster, lab) = (&fixture.cluster, &fixture.lab);
+    let owner = fixture.settle_with_leader(false);
+    let others = Vec::from_iter(NODES.into_iter().filter(|node| *node != owner));
+    others.iter().for_each(|node| drop(cluster.json(lab, node, &["node", "pause", node]).unwrap()));
+    let is_named = |via: &&str| {
+        let problem = format!("{owner}: it does not keep up with the log");
+        cluster.json(lab, via, &["status"]).is_ok_and(|status| status.to_string().contains(&problem))
+    };
+    drop_tcp_of(&fixture, &owner);
+    wait::until("the leader and the follower name it", DEADLINE, || others.iter().all(is_named).then_some(()));
+    assert_eq!(cluster.json(lab, others[0], &["node", "show", &owner]).unwrap()["state"], "Up");
+    lab.cut(&[]).unwrap();
+    let passes = || cluster.json(lab, others[0], &["status", "--check"]).ok();
+    wait::until("the problem is gone", DEADLINE, passes);
 }
 
 #[test]

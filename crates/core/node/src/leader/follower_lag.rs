@@ -126,12 +126,16 @@ impl LagTracker {
     /// Returns the lagging members whose groups could move to a node that has caught up. A delay that affects all nodes
     /// is no single node's fault, and stopping groups that cannot run elsewhere gains nothing.
     pub(crate) fn update_lagging_members(&mut self, me: NodeId, state: &State) -> Vec<NodeId> {
-        let is_behind = |node: &NodeId| *node != me && self.is_behind(*node, state);
-        let lagging: Vec<NodeId> = (self.followers.keys().copied().filter(is_behind))
-            .filter(|node| state.active_incarnation(*node).is_some() && self.has_failover_target(*node, state))
-            .collect();
+        let mut lagging = self.lagging_members(me, state);
+        lagging.retain(|node| self.has_failover_target(*node, state));
         self.record_refused(&lagging);
         lagging
+    }
+
+    /// Returns the other members that are behind, including those that keep their leases.
+    pub(crate) fn lagging_members(&self, me: NodeId, state: &State) -> Vec<NodeId> {
+        let others = self.followers.keys().copied().filter(|node| *node != me);
+        others.filter(|node| self.is_behind(*node, state) && state.active_incarnation(*node).is_some()).collect()
     }
 
     fn record_refused(&mut self, refused: &[NodeId]) {

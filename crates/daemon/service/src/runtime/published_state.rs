@@ -35,6 +35,8 @@ pub struct PublishedState {
     pub is_frozen: bool,
     /// See [`Node::can_get_lease`].
     pub can_get_lease: bool,
+    /// See [`Node::lagging_members`].
+    pub lagging_members: Vec<NodeId>,
     /// This node's resource host, which the state knows only from functional level 4 on.
     pub host: Option<HostInfo>,
 }
@@ -46,6 +48,7 @@ impl PublishedState {
             is_current: node.is_current(),
             is_frozen: node.is_frozen(),
             can_get_lease: node.can_get_lease(),
+            lagging_members: node.lagging_members(),
             host: node.host_info(),
             ..PublishedState::new(node.state().clone(), node.status().clone())
         }
@@ -60,6 +63,7 @@ impl PublishedState {
             is_current: true,
             is_frozen: false,
             can_get_lease: true,
+            lagging_members: Vec::new(),
             host: None,
         }
     }
@@ -138,6 +142,7 @@ impl Publisher {
             && last.is_current == node.is_current()
             && last.is_frozen == node.is_frozen()
             && last.can_get_lease == node.can_get_lease()
+            && last.lagging_members == node.lagging_members()
             && last.host == node.host_info()
     }
 

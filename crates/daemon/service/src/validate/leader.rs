@@ -1,4 +1,5 @@
-//! Reports what only the leader knows: that it holds the witness's vote, or that its disk hangs (witness 4, 9).
+//! Reports what only the leader knows: that it holds the witness's vote, that its disk hangs (witness 4, 9), or that a
+//! member lags behind the log (leases 18).
 
 use crate::api_handle::ClientApi;
 use crate::finding::finding;
@@ -13,6 +14,7 @@ use tokio::time::timeout;
 /// Name of the validation check. The node of its finding holds the vote.
 pub const WITNESS_VOTE_CHECK: &str = "witness vote";
 pub const LEADER_DISK_CHECK: &str = "leader disk";
+pub const LOG_LAG_CHECK: &str = "log lag";
 
 /// Together with the wait for cached findings, this has to fit in the time that `quorate status` allows.
 const LEADER_TIMEOUT: Duration = Duration::from_millis(600);
@@ -24,7 +26,14 @@ fn is_needed_after_a_loss(published: &PublishedState) -> bool {
 }
 
 pub(super) fn of_this_node(published: &PublishedState, me: NodeId) -> Vec<Finding> {
-    held_vote(published, me).into_iter().chain(stalled_disk(published, me)).collect()
+    held_vote(published, me).into_iter().chain(stalled_disk(published, me)).chain(lagging_members(published)).collect()
+}
+
+/// Such a node stays Up while no other node can take its groups.
+fn lagging_members(published: &PublishedState) -> impl Iterator<Item = Finding> {
+    let text = "it does not keep up with the log, so its groups start and stop late or never; check its disk, and TCP";
+    let names = published.lagging_members.iter().map(|node| node_name(&published.state, *node));
+    names.map(move |name| finding(Severity::Warning, &name, LOG_LAG_CHECK, text, "quorate validate"))
 }
 
 /// No health fault can say this, because it would have to be written.
@@ -56,6 +65,6 @@ pub(super) async fn of_cluster(api: &ClientApi, published: &PublishedState) -> V
     reply
         .findings
         .into_iter()
-        .filter(|it| [WITNESS_VOTE_CHECK, LEADER_DISK_CHECK].contains(&it.check.as_str()))
+        .filter(|it| [WITNESS_VOTE_CHECK, LEADER_DISK_CHECK, LOG_LAG_CHECK].contains(&it.check.as_str()))
         .collect()
 }

@@ -18,7 +18,7 @@ pub(crate) mod machine_needs;
 mod requirements;
 
 pub use hourly::watch;
-pub use leader::{LEADER_DISK_CHECK, WITNESS_VOTE_CHECK};
+pub use leader::{LEADER_DISK_CHECK, LOG_LAG_CHECK, WITNESS_VOTE_CHECK};
 pub use machine::Machine;
 
 use crate::api_handle::ClientApi;

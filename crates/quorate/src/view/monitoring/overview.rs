@@ -201,7 +201,7 @@ impl Problem {
     pub(crate) fn of_finding(finding: &wire::Finding) -> Option<Problem> {
         let is_degraded = match finding.check.as_str() {
             "witness" | "terminate" | model::watchdog::CHECK => finding.severity() == wire::Severity::Error,
-            service::LEADER_DISK_CHECK | service::WITNESS_VOTE_CHECK => true,
+            service::LEADER_DISK_CHECK | service::LOG_LAG_CHECK | service::WITNESS_VOTE_CHECK => true,
             check => ["interface", "flapping", "node check", "replica", "task", "backup"].contains(&check),
         };
         let text =
