@@ -23,5 +23,7 @@ fn lease_end_ms(steps: &[&str], silent_ms: u32) -> u32 {
 fn lease_end_shows_the_lease_of_a_hand_over() {
     assert_eq!(lease_end_ms(&[], 1_450), 1_000);
     assert_eq!(lease_end_ms(&["node n1 hand-over 4000"], 4_450), 4_000);
-    assert_eq!(lease_end_ms(&["node n1 hand-over 4000"], 1_450), 1_450, "it was seen while the lease ran");
+    let completed = ["node n1 hand-over 4000", "node n1 handed-over"];
+    assert_eq!(lease_end_ms(&completed, 4_450), 4_000);
+    assert_eq!(lease_end_ms(&completed, 1_450), 1_000, "it had a normal lease again");
 }

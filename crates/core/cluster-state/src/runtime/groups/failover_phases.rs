@@ -121,11 +121,11 @@ impl Apply<'_> {
 impl State {
     /// Dates the silence of a member that is about to be removed. `silent_ms` is 0 if the leader has never seen it.
     pub(crate) fn silence_of(&self, node: NodeId, silent_ms: u32) -> Option<Silence> {
-        let (silent_ms, mut lease_ms) = (u64::from(silent_ms), self.runtime.lease.current_ms);
-        if self.supports(Feature::HandOverTiming) {
-            // A node that is removed for lagging was seen while its last lease ran.
-            lease_ms = self.runtime.nodes[&node].lease_ms(lease_ms).min(silent_ms.max(lease_ms));
-        }
+        let (silent_ms, normal_ms) = (u64::from(silent_ms), self.runtime.lease.current_ms);
+        // The leader does not wait out a hand-over's lease if the node has confirmed a normal one since.
+        let longest_ms = self.runtime.nodes[&node].longest_lease_ms(normal_ms);
+        let has_waited_longest = self.supports(Feature::HandOverTiming) && silent_ms >= longest_ms;
+        let lease_ms = if has_waited_longest { longest_ms } else { normal_ms };
         let last_contact = ClusterTime(self.time.0.saturating_sub(silent_ms));
         (silent_ms > 0).then(|| Silence { last_contact, lease_end: last_contact.plus_ms(lease_ms) })
     }
