@@ -181,10 +181,13 @@ fn has_stops_to_finish(state: &State, me: NodeId) -> bool {
 fn awaits_vote_change(node: &Node, peers: &Peers, me: NodeId) -> bool {
     let (state, voters) = (node.state(), &node.status().voters);
     let is_up = |id: NodeId| state.active_incarnation(id).is_some() && (id == me || peers.is_connected(id));
-    let (all, up) = (voters.nodes().count(), voters.nodes().filter(|it| is_up(it.node)).count());
+    let up_voters = || voters.nodes().map(|it| it.node).filter(|id| is_up(*id));
+    let (all, up) = (voters.nodes().count(), up_voters().count());
+    // Votes move only while two voters stay, and a majority can agree.
+    let can_change = up_voters().filter(|id| !state.is_about_to_stop(*id)).count() >= 2 && have_majority(node, is_up);
     node.is_member()
-        && have_majority(node, is_up)
-        && state.staying_nodes().filter(|id| is_up(*id)).count() >= 2
+        && up_voters().any(|id| id == me)
+        && can_change
         && up < all
         && 2 * (up - 1) <= all
         && state.electorate().is_dynamic

@@ -146,3 +146,18 @@ fn last_node_keeps_quorum_when_a_node_stalls_while_another_stops() {
     wait_until("n2 has stopped", DEADLINE, || services.node(2).exit_status());
     services.json(3, &["group", "create", "Written"]);
 }
+
+#[test]
+fn last_voter_does_not_wait_for_votes_that_cannot_move() {
+    let dir = tempfile::tempdir().unwrap();
+    let mut services = bootstrap(dir.path(), 3);
+    start_slow_application(&services, dir.path());
+    services.json(3, &["node", "set", "n3", "NodeWeight=0"]);
+    wait_until("n3 has no vote", DEADLINE, || {
+        services.try_json(3, &["node", "show", "n3"]).filter(|node| node["is_voter"] == false)
+    });
+    assert!(services.node(1).stop().success());
+    kill(services.node(2).pid(), Signal::TERM);
+    wait_until("n2 has been drained", DEADLINE, || services.log(2).contains("stopping: taking").then_some(()));
+    assert!(!services.log(2).contains("have lost their votes"));
+}
