@@ -3,6 +3,7 @@
 
 use lab::quorate::{Address, Cluster, Profile};
 use lab::{Lab, Lease, NODES, Outage, Probe, Skip, monotonic_ns, outage, wait};
+use rustix::process::Signal;
 use std::panic::{AssertUnwindSafe, catch_unwind, resume_unwind};
 use std::path::Path;
 use std::sync::atomic::{AtomicBool, Ordering};
@@ -128,6 +129,13 @@ impl RoleFixture {
         let observed = outage(&self.probe.responses(), 0, from, monotonic_ns());
         assert!(recovered.is_some(), "no node serves the role: {observed:?}");
         observed
+    }
+
+    /// Stops a node's service as systemd does, and waits until it has exited.
+    pub fn stop_service(&self, node: &str) {
+        let (node, is_service) = (self.lab.node(node), |process: &lab::Process| self.cluster.is_service(process));
+        node.signal(Signal::TERM, is_service);
+        wait::until("the service exits", DEADLINE, || (!node.processes().iter().any(is_service)).then_some(()));
     }
 
     /// Returns what the probe has seen since `from_ns` (CLOCK_MONOTONIC).

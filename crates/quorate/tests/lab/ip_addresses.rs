@@ -1,7 +1,7 @@
 //! Tests IP address resources: gates, conflicts, DHCP, IPv6, removal by other programs, and failover of many addresses.
 
 use crate::fixture::{DEADLINE, RoleFixture, assert_single_owner, start_exclusive_fixture, start_fixture};
-use lab::quorate::{ADDRESS, Address, GROUP};
+use lab::quorate::{ADDRESS, APPLICATION, Address, GROUP};
 use lab::{Lab, NODES, Probe, monotonic_ns, outage, wait};
 use std::net::{IpAddr, Ipv4Addr, SocketAddr};
 
@@ -250,4 +250,14 @@ fn address_outlasts_the_terminate_of_its_dependent() {
         matches!(holders(&fixture.lab, "10.77.0.100")[..], [holder] if holder != owner).then_some(())
     });
     assert!(std::fs::read_to_string(seen).unwrap().contains(" 10.77.0.100/"));
+}
+
+#[test]
+fn last_node_keeps_an_address_when_the_others_are_stopped_in_turn() {
+    let Some(fixture) = start_fixture(None, Address::Resource) else { return };
+    fixture.cluster.json(&fixture.lab, "n1", &["resource", "offline", APPLICATION]).unwrap();
+    fixture.stop_service("n1");
+    fixture.stop_service("n2");
+    fixture.cluster.json(&fixture.lab, "n3", &["group", "create", "Written"]).unwrap();
+    assert_eq!(holders(&fixture.lab, "10.77.0.100"), ["n3"]);
 }

@@ -4,7 +4,6 @@ use crate::fixture::{DEADLINE, RoleFixture, assert_single_owner, start_fixture_w
 use crate::pauses::BucketWitness;
 use lab::quorate::{Address, GROUP, STATE_DIR};
 use lab::{SyncLatency, or_skip, wait};
-use rustix::process::Signal;
 use std::time::Duration;
 
 const WRITERS: usize = 2;
@@ -109,10 +108,7 @@ fn last_node_keeps_quorum_when_a_slow_node_is_stopped_after_another() {
     wait_for_node(&fixture, "n2", "is_voter", true);
     assert_eq!(fixture.settle(), "n1");
     latency.set(Duration::from_millis(600)).unwrap();
-    let is_service = |process: &lab::Process| fixture.cluster.is_service(process);
-    for node in ["n3", "n2"].map(|node| fixture.lab.node(node)) {
-        node.signal(Signal::TERM, is_service);
-        wait::until("the service exits", DEADLINE, || (!node.processes().iter().any(is_service)).then_some(()));
-    }
+    fixture.stop_service("n3");
+    fixture.stop_service("n2");
     fixture.cluster.json(&fixture.lab, "n1", &["group", "create", "Written"]).unwrap();
 }

@@ -38,7 +38,6 @@ pub(crate) struct ShutdownDrain {
     leader_seen_at: BootTime,
     /// Time at which systemd's stop timeout was last extended.
     extended_at: Option<BootTime>,
-    has_logged_vote_change: bool,
 }
 
 impl ShutdownDrain {
@@ -50,7 +49,6 @@ impl ShutdownDrain {
             sent_at: None,
             leader_seen_at: now,
             extended_at: None,
-            has_logged_vote_change: false,
         }
     }
 
@@ -120,7 +118,7 @@ impl EventLoop {
             && !drain.has_expired(state, now.boot)
             && awaits_vote_change(&self.node, &self.peers, me)
         {
-            if !std::mem::replace(&mut drain.has_logged_vote_change, true) {
+            if !std::mem::replace(&mut self.loop_state.health.logged.vote_change, true) {
                 tracing::info!("the stop waits until the nodes that are down have lost their votes");
             }
             drain.running_since = now.boot;
@@ -191,7 +189,7 @@ fn awaits_vote_change(node: &Node, peers: &Peers, me: NodeId) -> bool {
         && up < all
         && 2 * (up - 1) <= all
         && state.electorate().is_dynamic
-        && state.staying_nodes().any(|node| state.needs_time_to_stop(node))
+        && state.has_workload()
 }
 
 #[cfg(test)]

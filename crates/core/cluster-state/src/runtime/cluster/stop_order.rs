@@ -85,6 +85,12 @@ impl State {
         resources.any(|id| self.resource(*id).may_be_running && !self.config.resource(*id).is_stateless())
     }
 
+    /// Returns whether clients would notice a loss of quorum. A resource that is between two owners counts too.
+    pub fn has_workload(&self) -> bool {
+        let mut resources = self.config.resources.values().filter(|resource| !resource.is_passive());
+        resources.any(|resource| self.resource(resource.id).may_be_running || self.desired_online(resource.id))
+    }
+
     /// A resource that is still starting could only be killed, so it may finish first, as in a drain. A retry is not
     /// worth that wait.
     fn has_start_to_finish(&self, group: GroupId) -> bool {

@@ -43,6 +43,11 @@ impl State {
 impl ResourceConfig {
     /// Returns whether the resource has neither processes nor data.
     pub(crate) fn is_stateless(&self) -> bool {
-        ADDRESS_TYPES.iter().chain(&PASSIVE_TYPES).any(|name| fold::equals(name, &self.type_name))
+        self.is_passive() || ADDRESS_TYPES.iter().any(|name| fold::equals(name, &self.type_name))
+    }
+
+    /// Returns whether the resource serves no clients by itself.
+    pub(crate) fn is_passive(&self) -> bool {
+        PASSIVE_TYPES.iter().any(|name| fold::equals(name, &self.type_name))
     }
 }
