@@ -6,7 +6,7 @@ use crate::render::table;
 use crate::render::text::printable;
 use crate::render::topology::node::node_state;
 use crate::render::workloads::replica::replica_list;
-use crate::view::{FindingView, Held, NodeView, OverviewView, Problem};
+use crate::view::{FindingView, Held, NodeView, OverviewView, Problem, QuorumView};
 use jiff::Timestamp;
 use model::NodeState;
 use std::collections::BTreeMap;
@@ -70,10 +70,9 @@ fn add_list(text: &mut String, title: &str, lines: impl Iterator<Item = String>)
 fn quorum_sentence(view: &OverviewView) -> String {
     let (cluster, up, voters) = (&view.service.cluster_name, view.voters_up.len(), view.voters);
     if !view.quorum {
-        let (needed, votes) = (view.votes.votes_needed, view.votes.votes);
-        let node = &view.service.node_name;
+        let (node, cause) = (&view.service.node_name, no_quorum_cause(&view.votes));
         return format!(
-            "Cluster {cluster} has no quorum: {node} reaches {up} of {voters} voting nodes, itself included, and needs {needed} of {votes} votes"
+            "Cluster {cluster} has no quorum: {node} reaches {up} of {voters} voting nodes, itself included, {cause}"
         );
     }
     let tolerance = match view.votes.decisive.as_slice() {
@@ -84,6 +83,19 @@ fn quorum_sentence(view: &OverviewView) -> String {
     let witness = view.votes.witness.as_ref().is_some_and(|witness| witness.votes);
     let witness = if witness { " with a witness" } else { "" };
     format!("Cluster {cluster} has quorum: {up} of {voters} voting nodes are up{witness}, and {tolerance}")
+}
+
+fn no_quorum_cause(view: &QuorumView) -> String {
+    let up = view.voters_up.len();
+    let second = view.second_vote.as_ref().is_some_and(|holder| view.voters_up.contains(holder));
+    if up + usize::from(second) < view.votes_needed {
+        format!("and needs {} of {} votes", view.votes_needed, view.votes)
+    } else if up < view.voters.len() {
+        // A node that was down does not know where dynamic quorum has moved the votes meanwhile.
+        "but no leader answers. If that lasts, start the nodes that were up last".to_owned()
+    } else {
+        "but no leader answers".to_owned()
+    }
 }
 
 pub(crate) fn problem_sentence(problem: &Problem) -> String {
@@ -115,6 +127,18 @@ pub(crate) fn no_quorum_line(time: &str) -> String {
 #[cfg(test)]
 mod tests {
     use super::*;
+
+    #[test]
+    fn missing_votes_are_blamed_only_if_votes_are_missing() {
+        let cause = |up: usize| {
+            let names = |count: usize| (1..=count).map(|node| format!("n{node}")).collect();
+            let (voters, voters_up) = (names(3), names(up));
+            no_quorum_cause(&QuorumView { voters, voters_up, votes: 3, votes_needed: 2, ..Default::default() })
+        };
+        assert_eq!(cause(1), "and needs 2 of 3 votes");
+        assert!(cause(2).ends_with("start the nodes that were up last"));
+        assert_eq!(cause(3), "but no leader answers");
+    }
 
     #[test]
     fn health_fault_is_shown_as_its_description() {
