@@ -16,6 +16,8 @@ pub struct Elector {
     pub may_vote: bool,
     /// The node's service is active and not about to stop.
     pub is_active: bool,
+    /// The node has announced its stop, but is still a member, so it can agree to a change of votes.
+    pub is_stopping: bool,
     /// The groups that the node is to run, up to [`COUNTED_GROUPS_MAX`]; 0 unless exactly two nodes are up.
     pub groups: usize,
     /// The node's site or outermost fault domain, and its innermost fault domain.
@@ -52,6 +54,7 @@ impl State {
             voter: VoterId { node: node.id, storage: node.storage },
             may_vote: !assigns_votes || node.may_vote,
             is_active: self.active_incarnation(node.id).is_some() && !self.is_about_to_stop(node.id),
+            is_stopping: self.active_incarnation(node.id).is_some() && self.is_about_to_stop(node.id),
             groups: if is_pair { self.count_served_groups(node.id) } else { 0 },
             fault_domains: (self.config.outermost_of_node(node.id), node.fault_domain),
         });

@@ -86,15 +86,11 @@ fn choose_voters(me: VoterId, nodes: &Electorate, voters: &[VoterId]) -> Vec<Vot
     if candidates.is_empty() {
         return voters.to_vec();
     }
+    if nodes.is_dynamic {
+        candidates = dynamic_candidates(me, candidates, voters);
+    }
     if !nodes.assigns_votes || candidates.len() <= VOTERS_MAX {
-        let up_count = candidates.iter().filter(|elector| elector.is_active).count();
-        // Two nodes plus an extra vote are the minimum that survives a failure.
-        let only_up_nodes = nodes.is_dynamic && up_count >= 2;
-        return candidates
-            .iter()
-            .filter(|elector| !only_up_nodes || elector.is_active)
-            .map(|elector| elector.voter)
-            .collect();
+        return candidates.iter().map(|elector| elector.voter).collect();
     }
     let mut chosen: Vec<&Elector> = Vec::new();
     while chosen.len() < VOTERS_MAX {
@@ -112,6 +108,16 @@ fn choose_voters(me: VoterId, nodes: &Electorate, voters: &[VoterId]) -> Vec<Vot
     let mut chosen: Vec<VoterId> = chosen.iter().map(|elector| elector.voter).collect();
     chosen.sort_unstable();
     chosen
+}
+
+/// Returns the candidates that are up, if there are two: two nodes plus an extra vote are the minimum that survives a
+/// failure. The last node is paired with a stopping voter, which then leaves the extra vote to it.
+fn dynamic_candidates<'a>(me: VoterId, all: Vec<&'a Elector>, voters: &[VoterId]) -> Vec<&'a Elector> {
+    let is_last = all.iter().filter(|it| it.is_active).count() == 1;
+    let stopping = all.iter().filter(|it| is_last && it.is_stopping && voters.contains(&it.voter));
+    let partner = stopping.map(|it| it.voter).min_by_key(|voter| *voter != me);
+    let up = Vec::from_iter(all.iter().copied().filter(|it| it.is_active || Some(it.voter) == partner));
+    if up.len() >= 2 { up } else { all }
 }
 
 /// Returns the next step from `status` towards `targets`, if any. `is_settled` means that the targets have been stable
@@ -166,7 +172,15 @@ fn plan_voters(
         return (!waits).then_some(VoterStep::Change(change));
     }
     let surplus = || voters.iter().filter(|voter| !targets.contains(voter));
-    let surplus = surplus().find(|voter| !is_up(voter)).or_else(|| surplus().next()).copied();
+    let is_stopping = |voter: &VoterId| elector(voter).is_some_and(|elector| elector.is_stopping);
+    // The rest may need an extra vote, and a stopping leader can neither take one nor use that of another node.
+    if nodes.is_dynamic && is_stopping(&me) && !extra_voter::exists(status) && surplus().any(|voter| *voter != me) {
+        let successor = voters.iter().filter(is_ready).max_by_key(|voter| matched_index(voter));
+        return successor.map(|successor| VoterStep::TransferTo(*successor));
+    }
+    // Nodes that are down come first, because the others are needed to agree. A stopping leader comes after those that
+    // stop too, because it cannot leave while the majority depends on its extra vote.
+    let surplus = surplus().min_by_key(|it| (is_up(it), is_stopping(it), is_stopping(it) && **it == me)).copied();
     let may_lose_vote = |surplus: &VoterId| {
         let is_gone = nodes.is_dynamic && !is_up(surplus) && is_settled;
         is_gone || voters.len() > VOTERS_MAX || elector(surplus).is_some_and(|surplus| !surplus.may_vote)

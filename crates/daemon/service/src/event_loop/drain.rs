@@ -13,8 +13,6 @@ use node::{Input, Node, Now};
 
 /// Interval at which `Stopping` is proposed again until the state reflects it; the log may have dropped it.
 const RESEND_INTERVAL_MS: u64 = 200;
-/// Delay of the first proposal. After a stall, the signal is handled before the connections that have closed meanwhile.
-const ANNOUNCE_DELAY_MS: u64 = 100;
 /// If the state does not reflect `Stopping` by then, there is no majority that could move the groups.
 const ANNOUNCE_TIMEOUT_MS: u64 = 10_000;
 /// A longer gap between two turns of the event loop means that this machine stalled, which says nothing about the others.
@@ -32,12 +30,14 @@ const EXTEND_INTERVAL_MS: u64 = crate::system::systemd_notify::TIMEOUT_EXTENSION
 pub(crate) struct ShutdownDrain {
     pub(super) started_at: BootTime,
     polled_at: BootTime,
-    /// Start of the drain, or end of the last stall or of the wait for a change of votes.
+    /// Start of the drain, or end of the last stall.
     running_since: BootTime,
     sent_at: Option<BootTime>,
     leader_seen_at: BootTime,
     /// Time at which systemd's stop timeout was last extended.
     extended_at: Option<BootTime>,
+    /// Time from which only its vote has kept this node from stopping.
+    vote_needed_since: Option<BootTime>,
 }
 
 impl ShutdownDrain {
@@ -49,6 +49,7 @@ impl ShutdownDrain {
             sent_at: None,
             leader_seen_at: now,
             extended_at: None,
+            vote_needed_since: None,
         }
     }
 
@@ -111,19 +112,6 @@ impl EventLoop {
         let since_ms = |at: BootTime| now.boot.since_ns(at) / 1_000_000;
         let (waited_ms, leaderless_ms) = (since_ms(drain.started_at), since_ms(drain.leader_seen_at));
         let is_announced = state.is_about_to_stop(me);
-        // The announcement ends all changes of votes if it leaves only one node, so it comes after them.
-        if !is_announced
-            && drain.sent_at.is_none()
-            && waited_ms <= QUORUM_TIMEOUT_MS
-            && !drain.has_expired(state, now.boot)
-            && awaits_vote_change(&self.node, &self.peers, me)
-        {
-            if !std::mem::replace(&mut self.loop_state.health.logged.vote_change, true) {
-                tracing::info!("the stop waits until the nodes that are down have lost their votes");
-            }
-            drain.running_since = now.boot;
-            return;
-        }
         let drained = state.is_ready_to_stop(me) && (waited_ms > SIMULTANEOUS_MS || !leaves_busy_minority(state));
         // This may be a pause or a slow election. Otherwise the incarnation ends after FreezeTimeout. The wait is useful
         // even if the resources have been killed: the others may need this node's vote, and its report of the release.
@@ -133,14 +121,17 @@ impl EventLoop {
         };
         let has_no_quorum = leaderless_ms > LEADERLESS_TIMEOUT_MS && !sits_out_pause();
         let timed_out = drain.has_expired(state, now.boot) || (!is_announced && drain.is_announcement_overdue());
-        if drained || timed_out || has_no_quorum || !self.node.is_member() || self.host.has_finished() {
+        let is_done = drained || has_no_quorum;
+        let is_needed = is_done
+            && awaits_vote_change(&self.node, &self.peers, me)
+            && since_ms(*drain.vote_needed_since.get_or_insert(now.boot)) <= QUORUM_TIMEOUT_MS;
+        if (is_done && !is_needed) || timed_out || !self.node.is_member() || self.host.has_finished() {
             if timed_out {
                 tracing::warn!("not every group could be moved or stopped in {waited_ms} ms; the service stops now");
             }
             return self.start_shutdown(now);
         }
-        let first_at = drain.running_since.plus_ms(ANNOUNCE_DELAY_MS);
-        let is_due = now.boot >= drain.sent_at.map_or(first_at, |sent_at| sent_at.plus_ms(RESEND_INTERVAL_MS));
+        let is_due = drain.sent_at.is_none_or(|sent_at| now.boot >= sent_at.plus_ms(RESEND_INTERVAL_MS));
         if !is_announced
             && is_due
             && let Some(incarnation) = state.active_incarnation(me)
@@ -148,6 +139,9 @@ impl EventLoop {
             drain.sent_at = Some(now.boot);
             let stopping = MemberCommand::Stopping { node: me, incarnation };
             self.node.handle(now, Input::Proposal(stopping.into()));
+        }
+        if drained || is_needed {
+            self.report_wait(now.boot);
         }
     }
 }
@@ -174,21 +168,21 @@ fn has_stops_to_finish(state: &State, me: NodeId) -> bool {
     stopping.any(|node| state.needs_time_to_stop(node))
 }
 
-/// Returns whether this stop would cost the quorum only because nodes that are down still have their votes, as when the
-/// nodes are stopped one after the other. This node's state may not show the last stop yet, but its connections do.
+/// Returns whether the nodes that stay have no majority yet, but can get one while this node takes part. The log orders
+/// all announcements, so of the nodes that stop together, just enough wait.
 fn awaits_vote_change(node: &Node, peers: &Peers, me: NodeId) -> bool {
-    let (state, voters) = (node.state(), &node.status().voters);
-    let is_up = |id: NodeId| state.active_incarnation(id).is_some() && (id == me || peers.is_connected(id));
-    let up_voters = || voters.nodes().map(|it| it.node).filter(|id| is_up(*id));
-    let (all, up) = (voters.nodes().count(), up_voters().count());
-    // Votes move only while two voters stay, and a majority can agree.
-    let can_change = up_voters().filter(|id| !state.is_about_to_stop(*id)).count() >= 2 && have_majority(node, is_up);
-    node.is_member()
-        && up_voters().any(|id| id == me)
-        && can_change
-        && up < all
-        && 2 * (up - 1) <= all
-        && state.electorate().is_dynamic
+    let (state, config) = (node.state(), node.state().config());
+    // A node that is silent cannot be counted on for the majority, but may only be paused, so it is worth waiting for.
+    let may_stay = |id: NodeId| id != me && may_vote(state, peers, id) && !state.is_about_to_stop(id);
+    let stays = |id: NodeId| may_stay(id) && peers.is_connected(id);
+    // Leaders of earlier releases move no votes to the last node.
+    state.supports(Feature::OrderedShutdown)
+        && config.cluster.dynamic_quorum
+        && !state.is_shut_down(me)
+        && node.status().voters.nodes().any(|voter| voter.node == me)
+        && !have_majority(node, stays)
+        && have_majority(node, |id| may_vote(state, peers, id))
+        && config.nodes.values().any(|other| other.may_vote && may_stay(other.id))
         && state.has_workload()
 }
 

@@ -45,7 +45,6 @@ pub(crate) struct LoggedStatus {
     pub(crate) non_member_since: Option<BootTime>,
     pub(crate) vote_needed_since: Option<BootTime>,
     pub(crate) vote_needed: bool,
-    pub(crate) vote_change: bool,
     pub(crate) behind: Vec<NodeId>,
 }
 

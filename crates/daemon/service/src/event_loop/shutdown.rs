@@ -59,11 +59,11 @@ impl EventLoop {
             && (self.node.is_needed_for_quorum() || !have_majority(&self.node, stays))
     }
 
-    fn report_wait(&mut self, now: BootTime) {
+    pub(super) fn report_wait(&mut self, now: BootTime) {
         let logged = &mut self.loop_state.health.logged;
         let is_due = now > logged.vote_needed_since.get_or_insert(now).plus_ms(REPORT_WAIT_AFTER_MS);
         if is_due && !std::mem::replace(&mut logged.vote_needed, true) {
-            tracing::info!("everything on this node is offline; the service stays while other nodes need its vote");
+            tracing::info!("the service stays while other nodes need its vote");
         }
     }
 

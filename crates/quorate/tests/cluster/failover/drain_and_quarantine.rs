@@ -159,5 +159,34 @@ fn last_voter_does_not_wait_for_votes_that_cannot_move() {
     assert!(services.node(1).stop().success());
     kill(services.node(2).pid(), Signal::TERM);
     wait_until("n2 has been drained", DEADLINE, || services.log(2).contains("stopping: taking").then_some(()));
-    assert!(!services.log(2).contains("have lost their votes"));
+    assert!(!services.log(2).contains("other nodes need its vote"));
+}
+
+#[test]
+fn last_node_keeps_quorum_when_all_others_are_stopped_together() {
+    let dir = tempfile::tempdir().unwrap();
+    let mut services = bootstrap(dir.path(), 4);
+    start_slow_application(&services, dir.path());
+    for node in [1, 2, 4] {
+        kill(services.node(node).pid(), Signal::TERM);
+    }
+    for node in [1, 2, 4] {
+        wait_until("the node has stopped", DEADLINE, || services.node(node).exit_status());
+    }
+    services.json(3, &["group", "create", "Written"]);
+}
+
+#[test]
+fn stopping_node_keeps_its_vote_through_a_pause_of_the_last_node() {
+    let dir = tempfile::tempdir().unwrap();
+    let mut services = bootstrap(dir.path(), 3);
+    start_slow_application(&services, dir.path());
+    assert!(services.node(1).stop().success());
+    kill(services.node(2).pid(), Signal::TERM);
+    let paused = services.node(3).pid();
+    kill(paused, Signal::STOP);
+    wait_until("n2 says that it stays", DEADLINE, || services.log(2).contains("need its vote").then_some(()));
+    kill(paused, Signal::CONT);
+    wait_until("n2 has stopped", DEADLINE, || services.node(2).exit_status());
+    services.json(3, &["group", "create", "Written"]);
 }

@@ -12,6 +12,10 @@ pub(super) fn second_vote(status: &Status) -> Option<(VoterId, VoterId)> {
     status.voters.voters.iter().find_map(|voter| Some((*voter, voter.second_of()?)))
 }
 
+pub(super) fn exists(status: &Status) -> bool {
+    status.voters.voters.iter().any(|voter| voter.is_extra())
+}
+
 /// Returns true if this number of voting nodes needs a tie-breaker. Zero does not: a leader that is to lose its vote,
 /// but has no node to transfer to yet, must keep its majority.
 fn needs_tie_breaker(voting: usize) -> bool {

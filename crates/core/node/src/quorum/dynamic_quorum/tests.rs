@@ -14,6 +14,7 @@ fn nodes(all: u32, down: &[u32]) -> Electorate {
         voter: voter(node),
         may_vote: true,
         is_active: !down.contains(&node),
+        is_stopping: false,
         groups: 0,
         fault_domains: (Outermost::Node(NodeId(node)), None),
     };

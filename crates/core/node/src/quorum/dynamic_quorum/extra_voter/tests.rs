@@ -18,6 +18,7 @@ fn electorate(all: u32, down: &[u32], witness: bool) -> Electorate {
         voter: voter(node),
         may_vote: true,
         is_active: !down.contains(&node),
+        is_stopping: false,
         groups: 0,
         fault_domains: (Outermost::Node(NodeId(node)), None),
     };
@@ -40,24 +41,39 @@ struct Fixture {
     extra_vote: ExtraVote,
     targets: VoterPlanner,
     now: BootTime,
+    /// The leader that made each change of the last `settle`.
+    leaders: Vec<u32>,
+    /// The nodes that do not respond to the leader.
+    silent: Vec<u32>,
 }
 
 impl Fixture {
     fn new(me: u32, nodes: &[u32]) -> Fixture {
         let voters = nodes.iter().map(|node| voter(*node)).collect();
-        let (targets, now) = (VoterPlanner::default(), BootTime(0));
-        Fixture { me, voters, introduced: None, is_unreachable: false, extra_vote: ExtraVote::None, targets, now }
+        let (targets, now, extra_vote) = (VoterPlanner::default(), BootTime(0), ExtraVote::None);
+        Fixture {
+            me,
+            voters,
+            introduced: None,
+            is_unreachable: false,
+            extra_vote,
+            targets,
+            now,
+            leaders: Vec::new(),
+            silent: Vec::new(),
+        }
     }
 
     /// Applies steps until the voters are stable, and returns the voters after each change: `1 2 w` with a witness, `1
     /// 2 +1` with a second vote of node 1.
     fn settle(&mut self, nodes: &Electorate) -> Vec<String> {
         let (mut steps, mut idle_rounds) = (Vec::new(), 0);
+        self.leaders.clear();
         while idle_rounds < 20 {
             self.now = self.now.plus_ms(1_000);
             let all: Vec<VoterId> = nodes.nodes.iter().map(|elector| elector.voter).collect();
             let learners = all.iter().copied().filter(|node| !self.voters.contains(node)).collect();
-            let (is_unreachable, introduced, extra_vote) = (self.is_unreachable, self.introduced, self.extra_vote);
+            let (is_unreachable, introduced, extra_vote) = (self.is_unreachable, self.introduced, self.vote_status());
             let status = Status {
                 term: TERM,
                 voters: Voters { voters: self.voters.clone(), learners, outgoing: vec![] },
@@ -82,12 +98,20 @@ impl Fixture {
                         VoterChange::AddLearner(old) | VoterChange::Remove(old) => self.voters.retain(|it| *it != old),
                     }
                     steps.push(self.describe());
+                    self.leaders.push(self.me);
                 }
             }
             idle_rounds = 0;
             assert!(steps.len() < 30, "no end: {steps:?}");
         }
         steps
+    }
+
+    /// The leader uses the extra vote whenever the nodes that respond are no majority without it.
+    fn vote_status(&self) -> ExtraVote {
+        let responding = self.voters.iter().filter(|it| !it.is_extra() && !self.silent.contains(&it.node.0));
+        let is_needed = 2 * responding.count() <= self.voters.len() && self.voters.iter().any(|it| it.is_extra());
+        if is_needed { ExtraVote::InUse { was_free: true } } else { self.extra_vote }
     }
 
     fn describe(&self) -> String {
@@ -268,4 +292,50 @@ fn deposed_leader_stays_while_it_holds_the_witness() {
     status.extra.is_withheld = true;
     assert!(is_needed_for_quorum(voter(2), &electorate(2, &[2], true), &status));
     assert!(!is_needed_for_quorum(voter(2), &electorate(2, &[1, 2], true), &status), "all stop");
+}
+
+/// Each node stays, stops or is down, in every combination and under every leader.
+#[test]
+fn nodes_that_stay_get_the_majority_from_those_that_stop() {
+    let has_majority = |voters: &str, present: &dyn Fn(u32) -> bool, holders: &dyn Fn(u32) -> bool| {
+        let counts = |name: &&str| match name.parse() {
+            Ok(node) => present(node) && (!name.starts_with('+') || holders(node)),
+            Err(_) => true,
+        };
+        2 * voters.split(' ').filter(counts).count() > voters.split(' ').count()
+    };
+    for (count, witness) in (2..=6).flat_map(|count| [(count, false), (count, true)]) {
+        for (combination, leader) in (0..3u32.pow(count)).flat_map(|it| (1..=count).map(move |leader| (it, leader))) {
+            let fate = |node: u32| combination / 3u32.pow(node - 1) % 3;
+            let (stays, is_member) = (|node| fate(node) == 0, |node| fate(node) < 2);
+            let mut nodes = electorate(count, &[], witness);
+            let mut fixture = Fixture::new(1, &Vec::from_iter(1..=count));
+            fixture.settle(&nodes);
+            (fixture.me, fixture.silent) = (leader, (1..=count).filter(|node| !is_member(*node)).collect());
+            let before = fixture.describe();
+            if !(1..=count).any(stays) || !is_member(leader) || !has_majority(&before, &is_member, &|it| it == leader) {
+                continue;
+            }
+            for (node, elector) in (1..).zip(&mut nodes.nodes) {
+                (elector.is_active, elector.is_stopping) = (stays(node), fate(node) == 1);
+            }
+            let steps = fixture.settle(&nodes);
+            let case = format!("{:?} under {leader}: {before} to {steps:?}", Vec::from_iter((1..=count).map(fate)));
+            for (voters, leader) in steps.iter().zip(&fixture.leaders) {
+                assert!(has_majority(voters, &is_member, &|it| it == *leader), "{case}");
+            }
+            assert!(has_majority(&fixture.describe(), &stays, &stays), "{case}");
+        }
+    }
+}
+
+#[test]
+fn votes_follow_the_nodes_of_a_large_cluster() {
+    let mut fixture = Fixture::new(1, &[1, 2, 3, 4, 5, 6, 7]);
+    fixture.settle(&electorate(9, &[4, 5, 6], false));
+    assert_eq!(fixture.describe(), "1 2 3 7 8 9 +1");
+    fixture.settle(&electorate(9, &[4, 5, 6, 7, 8, 9], false));
+    assert_eq!(fixture.describe(), "1 2 3");
+    fixture.settle(&electorate(9, &[], false));
+    assert_eq!(fixture.voters.len(), 7);
 }
