@@ -140,20 +140,11 @@ fn plan_voters(
     if let Some(orphan) = extra_voter::second_vote(status).filter(|(_, of)| *of != me && !is_up(of)) {
         return Some(VoterStep::Change(VoterChange::Remove(orphan.0)));
     }
-    let matched_index =
-        |voter: &VoterId| status.progress.iter().find(|(other, _)| other == voter).map_or(0, |(_, matched)| *matched);
-    // A node that has never responded is not caught up, however short the log is. After a forced quorum, the state
-    // still lists dead nodes as up.
-    let has_caught_up = |matched: u64| matched > 0 && matched + CAUGHT_UP_ENTRIES >= status.last_index;
-    let is_ready = |voter: &&VoterId| is_up(voter) && has_caught_up(matched_index(voter));
+    let is_ready = |voter: &&VoterId| is_up(voter) && has_caught_up(status, voter);
     let revoke_vote = |change: VoterChange, target: VoterId| {
         // Nothing can be proposed during a leadership transfer, so only transfer to a node that can take over.
         let next_leader = || voters.iter().find(|voter| **voter != me && targets.contains(voter) && is_ready(voter));
-        if target == me {
-            next_leader().map(|next_leader| VoterStep::TransferTo(*next_leader))
-        } else {
-            Some(VoterStep::Change(change))
-        }
+        if target == me { next_leader().copied().map(VoterStep::TransferTo) } else { Some(VoterStep::Change(change)) }
     };
     if let Some(&evicted) = voters.iter().chain(learners).find(|voter| elector(voter).is_none()) {
         return revoke_vote(VoterChange::Remove(evicted), evicted);
@@ -175,7 +166,7 @@ fn plan_voters(
     let is_stopping = |voter: &VoterId| elector(voter).is_some_and(|elector| elector.is_stopping);
     // The rest may need an extra vote, and a stopping leader can neither take one nor use that of another node.
     if nodes.is_dynamic && is_stopping(&me) && !extra_voter::exists(status) && surplus().any(|voter| *voter != me) {
-        let successor = voters.iter().filter(is_ready).max_by_key(|voter| matched_index(voter));
+        let successor = voters.iter().filter(is_ready).max_by_key(|voter| matched_index(status, voter));
         return successor.map(|successor| VoterStep::TransferTo(*successor));
     }
     // Nodes that are down come first, because the others are needed to agree. A stopping leader comes after those that
@@ -188,9 +179,7 @@ fn plan_voters(
     let Some(surplus) = surplus.filter(may_lose_vote) else { return extra_voter::plan(me, nodes, status, None) };
     // The voter that the rest needs for a majority must get its vote first.
     let remaining = voters.len() - 1;
-    if extra_voter::is_witness_pending(nodes, status, remaining)
-        || remaining == 1 && extra_voter::is_witness_unresponsive(status)
-    {
+    if extra_voter::awaits_witness(nodes, status, remaining) {
         return None;
     }
     // With so few voters, the rest would depend on a surplus extra vote forever. Remove it while the leaving node can
@@ -199,6 +188,17 @@ fn plan_voters(
     let first =
         extra_voter::plan(me, nodes, status, Some(surplus)).filter(|step| extra_voter::adds_vote(step) || can_agree);
     first.or_else(|| revoke_vote(VoterChange::AddLearner(surplus), surplus))
+}
+
+fn matched_index(status: &Status, voter: &VoterId) -> u64 {
+    status.progress.iter().find(|(other, _)| other == voter).map_or(0, |(_, matched)| *matched)
+}
+
+/// A node that has never responded is not caught up, however short the log is. After a forced quorum, the state still
+/// lists dead nodes as up.
+fn has_caught_up(status: &Status, voter: &VoterId) -> bool {
+    let matched = matched_index(status, voter);
+    matched > 0 && matched + CAUGHT_UP_ENTRIES >= status.last_index
 }
 
 /// Returns the next change towards a vote for `learner`, while `up` of the voting nodes are up.

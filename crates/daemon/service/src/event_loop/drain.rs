@@ -10,6 +10,7 @@ use cluster_state::command::MemberCommand;
 use cluster_state::runtime::cluster::stop_order::SIMULTANEOUS_MS;
 use model::{BootTime, Feature, NodeId, VoterId};
 use node::{Input, Node, Now};
+use std::collections::BTreeMap;
 
 /// Interval at which `Stopping` is proposed again until the state reflects it; the log may have dropped it.
 const RESEND_INTERVAL_MS: u64 = 200;
@@ -22,6 +23,8 @@ const STALL_MS: u64 = 1_000;
 pub(super) const QUORUM_TIMEOUT_MS: u64 = 30_000;
 /// How long to wait without a leader, in whose absence nothing is moved.
 const LEADERLESS_TIMEOUT_MS: u64 = 1_000;
+/// How long a service may refuse connections while it restarts, as it does after a pause that ended its membership.
+const RESTART_TIMEOUT_MS: u64 = 3_000;
 const MS_PER_MINUTE: u64 = 60_000;
 /// Interval for extending systemd's stop timeout, so that the administrator's ShutdownTimeoutInMinutes applies instead.
 const EXTEND_INTERVAL_MS: u64 = crate::system::systemd_notify::TIMEOUT_EXTENSION_MS as u64 / 4;
@@ -38,6 +41,9 @@ pub(crate) struct ShutdownDrain {
     extended_at: Option<BootTime>,
     /// Time from which only its vote has kept this node from stopping.
     vote_needed_since: Option<BootTime>,
+    /// The nodes that have been members during the drain and are not known to stop, each with the last time at which it
+    /// did not refuse connections. One that has fallen silent may only be paused, so it is worth waiting for.
+    may_stay: BTreeMap<NodeId, BootTime>,
 }
 
 impl ShutdownDrain {
@@ -50,6 +56,7 @@ impl ShutdownDrain {
             leader_seen_at: now,
             extended_at: None,
             vote_needed_since: None,
+            may_stay: BTreeMap::new(),
         }
     }
 
@@ -61,6 +68,13 @@ impl ShutdownDrain {
             self.leader_seen_at = now;
         }
         self.polled_at = now;
+    }
+
+    fn update_may_stay(&mut self, state: &State, peers: &Peers, now: BootTime) {
+        let known = state.staying_nodes().chain(self.may_stay.keys().copied());
+        let listening = Vec::from_iter(known.filter(|id| !peers.refuses_connections(*id)));
+        self.may_stay.extend(listening.into_iter().map(|id| (id, now)));
+        self.may_stay.retain(|id, at| !state.is_about_to_stop(*id) && now <= at.plus_ms(RESTART_TIMEOUT_MS));
     }
 
     fn is_announcement_overdue(&self) -> bool {
@@ -121,9 +135,10 @@ impl EventLoop {
         };
         let has_no_quorum = leaderless_ms > LEADERLESS_TIMEOUT_MS && !sits_out_pause();
         let timed_out = drain.has_expired(state, now.boot) || (!is_announced && drain.is_announcement_overdue());
+        drain.update_may_stay(state, &self.peers, now.boot);
         let is_done = drained || has_no_quorum;
         let is_needed = is_done
-            && awaits_vote_change(&self.node, &self.peers, me)
+            && awaits_vote_change(&self.node, &self.peers, me, drain)
             && since_ms(*drain.vote_needed_since.get_or_insert(now.boot)) <= QUORUM_TIMEOUT_MS;
         if (is_done && !is_needed) || timed_out || !self.node.is_member() || self.host.has_finished() {
             if timed_out {
@@ -170,11 +185,10 @@ fn has_stops_to_finish(state: &State, me: NodeId) -> bool {
 
 /// Returns whether the nodes that stay have no majority yet, but can get one while this node takes part. The log orders
 /// all announcements, so of the nodes that stop together, just enough wait.
-fn awaits_vote_change(node: &Node, peers: &Peers, me: NodeId) -> bool {
+fn awaits_vote_change(node: &Node, peers: &Peers, me: NodeId, drain: &ShutdownDrain) -> bool {
     let (state, config) = (node.state(), node.state().config());
-    // A node that is silent cannot be counted on for the majority, but may only be paused, so it is worth waiting for.
-    let may_stay = |id: NodeId| id != me && may_vote(state, peers, id) && !state.is_about_to_stop(id);
-    let stays = |id: NodeId| may_stay(id) && peers.is_connected(id);
+    let may_stay = |id: NodeId| id != me && drain.may_stay.contains_key(&id);
+    let stays = |id: NodeId| may_stay(id) && state.active_incarnation(id).is_some() && peers.is_connected(id);
     // Leaders of earlier releases move no votes to the last node.
     state.supports(Feature::OrderedShutdown)
         && config.cluster.dynamic_quorum

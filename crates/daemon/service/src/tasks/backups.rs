@@ -45,6 +45,10 @@ pub async fn watch(api: ClientApi) {
         last = Some((state.next_event(), started));
         let name = format!("{}-{}", jiff::Timestamp::now().strftime("%Y-%m-%d"), state.config().cluster.instance);
         let stored = tokio::task::spawn_blocking(move || store(&directory, &name, &encode(&state))).await;
+        // Only the exit of the service cancels a task.
+        if stored.as_ref().is_err_and(|error| error.is_cancelled()) {
+            return;
+        }
         let error = stored.unwrap_or_else(|error| Err(io::Error::other(error))).err().map(|error| {
             format!(
                 "the automatic backup cannot be written to {}: {error}",

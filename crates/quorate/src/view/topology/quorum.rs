@@ -43,7 +43,8 @@ impl QuorumView {
         let ([a, b], None) = (self.voters.as_slice(), &self.witness) else { return None };
         let effect = match &self.second_vote {
             _ if !self.quorum => {
-                "Start the other machine. If it is lost for good, see `quorate quorum force --help`".to_owned()
+                let missing = self.voters.iter().find(|voter| !self.voters_up.contains(voter))?;
+                format!("Start {missing}. If it is lost for good, see `quorate quorum force --help`")
             }
             Some(holder) => {
                 let other = if holder == a { b } else { a };
@@ -153,6 +154,13 @@ mod tests {
         assert_eq!(decisive(&[true, true, false], "", false), (0, vec!["n1".to_owned(), "n2".to_owned()]));
         assert_eq!(decisive(&[true; 5], "", false), (2, vec![]));
         assert_eq!(decisive(&[true; 4], "n2", false), (1, vec![]));
+    }
+
+    #[test]
+    fn pair_without_quorum_names_the_node_to_start() {
+        let advice = |up: &[bool]| QuorumView { quorum: false, ..view(up, "n2", false) }.pair_advice();
+        assert!(advice(&[true, false]).unwrap().starts_with("Start n2. "));
+        assert_eq!(advice(&[true, true]), None);
     }
 
     #[test]

@@ -1,6 +1,6 @@
 //! Tests draining a node, on request and at service stop, and node quarantine.
 
-use crate::support::{DEADLINE, Services, bootstrap, kill, run, wait_until};
+use crate::support::{DEADLINE, Services, bootstrap, bootstrap_with_short_lease, kill, run, wait_until};
 use rustix::process::Signal;
 use std::path::{Path, PathBuf};
 
@@ -189,4 +189,28 @@ fn stopping_node_keeps_its_vote_through_a_pause_of_the_last_node() {
     kill(paused, Signal::CONT);
     wait_until("n2 has stopped", DEADLINE, || services.node(2).exit_status());
     services.json(3, &["group", "create", "Written"]);
+}
+
+#[test]
+fn stopping_nodes_wait_for_a_last_node_that_has_lost_its_membership() {
+    let dir = tempfile::tempdir().unwrap();
+    let mut services = bootstrap_with_short_lease(dir.path(), 3);
+    start_slow_application(&services, dir.path());
+    kill(services.node(3).pid(), Signal::TERM);
+    wait_until("n3 has announced its stop", DEADLINE, || {
+        services.try_json(2, &["events"])?.to_string().contains("n3 is about to stop").then_some(())
+    });
+    kill(services.node(2).pid(), Signal::TERM);
+    wait_until("n2 is stopping", DEADLINE, || services.log(2).contains("asked to stop").then_some(()));
+    let paused = services.node(1).pid();
+    kill(paused, Signal::STOP);
+    wait_until("n1 is down and n3 stays", DEADLINE, || {
+        let is_down = services.try_json(3, &["node", "show", "n1"])?["state"] == "Down";
+        (is_down && services.log(3).contains("need its vote")).then_some(())
+    });
+    kill(paused, Signal::CONT);
+    for node in [2, 3] {
+        wait_until("the node has stopped", DEADLINE, || services.node(node).exit_status());
+    }
+    services.json(1, &["group", "create", "Written"]);
 }

@@ -26,15 +26,12 @@ pub(super) fn adds_vote(step: &VoterStep) -> bool {
     matches!(step, VoterStep::Introduce(_) | VoterStep::Change(VoterChange::AddVoter(_)))
 }
 
-/// Returns true if the witness is to get a vote but has not responded yet.
-pub(super) fn is_witness_pending(nodes: &Electorate, status: &Status, voting: usize) -> bool {
+/// Returns true if this number of voting nodes would depend on a witness that has not responded: one that is to get a
+/// vote, or one that has a vote, with which a single node could not commit anything.
+pub(super) fn awaits_witness(nodes: &Electorate, status: &Status, voting: usize) -> bool {
     let is_pending = matches!(status.extra.introduced, Some((_, IntroductionStatus::Pending)));
-    nodes.witness.is_some() && needs_tie_breaker(voting) && is_pending
-}
-
-/// Returns true if the witness has a vote but does not respond. A node left alone with it could not commit anything.
-pub(super) fn is_witness_unresponsive(status: &Status) -> bool {
-    has_witness(status) && !status.extra.has_responded
+    let is_unresponsive = has_witness(status) && !status.extra.has_responded;
+    (nodes.witness.is_some() && needs_tie_breaker(voting) && is_pending) || (voting == 1 && is_unresponsive)
 }
 
 fn has_witness(status: &Status) -> bool {
