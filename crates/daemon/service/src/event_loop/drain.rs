@@ -40,7 +40,7 @@ pub(crate) struct ShutdownDrain {
     /// Time at which systemd's stop timeout was last extended.
     extended_at: Option<BootTime>,
     /// Time from which only its vote has kept this node from stopping.
-    vote_needed_since: Option<BootTime>,
+    done_since: Option<BootTime>,
     /// The nodes that have been members during the drain and are not known to stop, each with the last time at which it
     /// did not refuse connections. One that has fallen silent may only be paused, so it is worth waiting for.
     may_stay: BTreeMap<NodeId, BootTime>,
@@ -55,7 +55,7 @@ impl ShutdownDrain {
             sent_at: None,
             leader_seen_at: now,
             extended_at: None,
-            vote_needed_since: None,
+            done_since: None,
             may_stay: BTreeMap::new(),
         }
     }
@@ -137,9 +137,9 @@ impl EventLoop {
         let timed_out = drain.has_expired(state, now.boot) || (!is_announced && drain.is_announcement_overdue());
         drain.update_may_stay(state, &self.peers, now.boot);
         let is_done = drained || has_no_quorum;
-        let is_needed = is_done
-            && awaits_vote_change(&self.node, &self.peers, me, drain)
-            && since_ms(*drain.vote_needed_since.get_or_insert(now.boot)) <= QUORUM_TIMEOUT_MS;
+        drain.done_since = is_done.then(|| drain.done_since.unwrap_or(now.boot));
+        let is_needed = drain.done_since.is_some_and(|since| since_ms(since) <= QUORUM_TIMEOUT_MS)
+            && awaits_vote_change(&self.node, &self.peers, me, drain);
         if (is_done && !is_needed) || timed_out || !self.node.is_member() || self.host.has_finished() {
             if timed_out {
                 tracing::warn!("not every group could be moved or stopped in {waited_ms} ms; the service stops now");
@@ -184,7 +184,8 @@ fn has_stops_to_finish(state: &State, me: NodeId) -> bool {
 }
 
 /// Returns whether the nodes that stay have no majority yet, but can get one while this node takes part. The log orders
-/// all announcements, so of the nodes that stop together, just enough wait.
+/// all announcements, so of the nodes that stop together, just enough wait. Until its own is recorded, a node cannot
+/// know who else leaves.
 fn awaits_vote_change(node: &Node, peers: &Peers, me: NodeId, drain: &ShutdownDrain) -> bool {
     let (state, config) = (node.state(), node.state().config());
     let may_stay = |id: NodeId| id != me && drain.may_stay.contains_key(&id);
@@ -194,8 +195,8 @@ fn awaits_vote_change(node: &Node, peers: &Peers, me: NodeId, drain: &ShutdownDr
         && config.cluster.dynamic_quorum
         && !state.is_shut_down(me)
         && node.status().voters.nodes().any(|voter| voter.node == me)
-        && !have_majority(node, stays)
-        && have_majority(node, |id| may_vote(state, peers, id))
+        && !(state.is_about_to_stop(me) && have_majority(node, stays))
+        && have_majority(node, |id| may_stay(id) || may_vote(state, peers, id))
         && config.nodes.values().any(|other| other.may_vote && may_stay(other.id))
         && state.has_workload()
 }

@@ -214,3 +214,21 @@ fn stopping_nodes_wait_for_a_last_node_that_has_lost_its_membership() {
     }
     services.json(1, &["group", "create", "Written"]);
 }
+
+#[test]
+fn nodes_that_are_stopped_without_a_leader_wait_for_the_election() {
+    let dir = tempfile::tempdir().unwrap();
+    let mut services = bootstrap(dir.path(), 3);
+    start_slow_application(&services, dir.path());
+    let paused = [2, 3].map(|id| services.node(id).pid());
+    paused.iter().for_each(|pid| kill(*pid, Signal::STOP));
+    kill(services.node(1).pid(), Signal::TERM);
+    kill(paused[0], Signal::TERM);
+    wait_until("n1 says that it stays", DEADLINE, || services.log(1).contains("need its vote").then_some(()));
+    assert!(!services.log(1).contains("stopping: taking"));
+    paused.iter().for_each(|pid| kill(*pid, Signal::CONT));
+    for node in [1, 2] {
+        wait_until("the node has stopped", DEADLINE, || services.node(node).exit_status());
+    }
+    services.json(3, &["group", "create", "Written"]);
+}
