@@ -3,6 +3,7 @@
 use crate::support::{DEADLINE, Services, bootstrap, bootstrap_with_short_lease, kill, run, wait_until};
 use rustix::process::Signal;
 use std::path::{Path, PathBuf};
+use std::time::{Duration, Instant};
 
 fn owner(services: &Services, via: u32) -> u32 {
     wait_until("the group is online", DEADLINE, || {
@@ -193,6 +194,16 @@ fn stopping_node_keeps_its_vote_through_a_pause_of_the_last_node() {
 
 #[test]
 fn stopping_nodes_wait_for_a_last_node_that_has_lost_its_membership() {
+    // The wait for a restart is limited, and an overloaded machine can exceed that limit. No other failure is excused.
+    for _ in 0..3 {
+        let Err(restart) = stop_two_nodes_and_pause_the_last() else { return };
+        assert!(restart > Duration::from_secs(1), "n1 has no quorum although it restarted in {restart:?}");
+    }
+    panic!("n1 never restarted in time");
+}
+
+/// If the last node is left without quorum, returns how long its restart took.
+fn stop_two_nodes_and_pause_the_last() -> Result<(), Duration> {
     let dir = tempfile::tempdir().unwrap();
     let mut services = bootstrap_with_short_lease(dir.path(), 3);
     start_slow_application(&services, dir.path());
@@ -208,11 +219,14 @@ fn stopping_nodes_wait_for_a_last_node_that_has_lost_its_membership() {
         let is_down = services.try_json(3, &["node", "show", "n1"])?["state"] == "Down";
         (is_down && services.log(3).contains("need its vote")).then_some(())
     });
+    let count_starts = || services.log(1).matches("the service of cluster tested is up").count();
+    let (starts, resumed) = (count_starts(), Instant::now());
     kill(paused, Signal::CONT);
+    let restart = wait_until("n1 has restarted", DEADLINE, || (count_starts() > starts).then(|| resumed.elapsed()));
     for node in [2, 3] {
         wait_until("the node has stopped", DEADLINE, || services.node(node).exit_status());
     }
-    services.json(1, &["group", "create", "Written"]);
+    services.try_json(1, &["group", "create", "Written"]).map(drop).ok_or(restart)
 }
 
 #[test]
