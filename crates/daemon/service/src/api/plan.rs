@@ -70,10 +70,10 @@ impl ClientApi {
         published: &PublishedState,
         supposed: Vec<wire::Supposition>,
     ) -> Result<wire::PlanView, Refusal> {
-        let lost = lost_nodes(published, &supposed)?;
+        let keeps_quorum = keeps_quorum(published, &supposed)?;
         let plan = self.dry_run(published, supposed).await?;
         let mut view = plan_view(&published.state, &plan);
-        if !published.has_quorum_without(&lost) {
+        if !keeps_quorum {
             view.quorum_lost = true;
             view.groups =
                 published.state.quorum_loss_changes().iter().map(|group| group_view(&plan.state, group)).collect();
@@ -123,6 +123,15 @@ fn check_values(state: &State, steps: &mut [PlanStep]) -> Result<(), Refusal> {
         }
     }
     Ok(())
+}
+
+/// Returns whether the cluster still has quorum after the hypothetical steps. A node that stops hands its vote over,
+/// but one that fails cannot.
+fn keeps_quorum(published: &PublishedState, supposed: &[wire::Supposition]) -> Result<bool, Refusal> {
+    let (state, lost) = (&published.state, lost_nodes(published, supposed)?);
+    let has_failure = supposed.iter().any(|step| matches!(step.supposed, Some(Supposed::Loss(_))));
+    let stays = |node: NodeId| !lost.contains(&node) && state.active_incarnation(node).is_some();
+    Ok(published.has_quorum_without(&lost) || (!has_failure && state.moves_votes_on_stop(stays)))
 }
 
 /// Returns the nodes whose votes the hypothetical steps would remove.

@@ -187,18 +187,14 @@ fn has_stops_to_finish(state: &State, me: NodeId) -> bool {
 /// all announcements, so of the nodes that stop together, just enough wait. Until its own is recorded, a node cannot
 /// know who else leaves.
 fn awaits_vote_change(node: &Node, peers: &Peers, me: NodeId, drain: &ShutdownDrain) -> bool {
-    let (state, config) = (node.state(), node.state().config());
+    let state = node.state();
     let may_stay = |id: NodeId| id != me && drain.may_stay.contains_key(&id);
     let stays = |id: NodeId| may_stay(id) && state.active_incarnation(id).is_some() && peers.is_connected(id);
-    // Leaders of earlier releases move no votes to the last node.
-    state.supports(Feature::OrderedShutdown)
-        && config.cluster.dynamic_quorum
-        && !state.is_shut_down(me)
+    !state.is_shut_down(me)
         && node.status().voters.nodes().any(|voter| voter.node == me)
         && !(state.is_about_to_stop(me) && have_majority(node, stays))
         && have_majority(node, |id| may_stay(id) || may_vote(state, peers, id))
-        && config.nodes.values().any(|other| other.may_vote && may_stay(other.id))
-        && state.has_workload()
+        && state.moves_votes_on_stop(may_stay)
 }
 
 #[cfg(test)]

@@ -157,6 +157,7 @@ fn last_voter_does_not_wait_for_votes_that_cannot_move() {
     wait_until("n3 has no vote", DEADLINE, || {
         services.try_json(3, &["node", "show", "n3"]).filter(|node| node["is_voter"] == false)
     });
+    assert_eq!(services.json(3, &["plan", "stop", "n1", "n2"])["quorum_lost"], true);
     assert!(services.node(1).stop().success());
     kill(services.node(2).pid(), Signal::TERM);
     wait_until("n2 has been drained", DEADLINE, || services.log(2).contains("stopping: taking").then_some(()));
@@ -168,6 +169,9 @@ fn last_node_keeps_quorum_when_all_others_are_stopped_together() {
     let dir = tempfile::tempdir().unwrap();
     let mut services = bootstrap(dir.path(), 4);
     start_slow_application(&services, dir.path());
+    assert_eq!(services.json(3, &["plan", "stop", "n1", "n2", "n4"])["quorum_lost"], false);
+    assert_eq!(services.json(3, &["plan", "stop", "n1", "n2", "n3", "n4"])["quorum_lost"], true);
+    assert_eq!(services.json(3, &["plan", "node-loss", "n1", "n2", "n4"])["quorum_lost"], true);
     for node in [1, 2, 4] {
         kill(services.node(node).pid(), Signal::TERM);
     }

@@ -85,8 +85,17 @@ impl State {
         resources.any(|id| self.resource(*id).may_be_running && !self.config.resource(*id).is_stateless())
     }
 
+    /// Returns whether stopping nodes wait until their votes have moved to the nodes for which `stays` is true.
+    pub fn moves_votes_on_stop(&self, stays: impl Fn(NodeId) -> bool) -> bool {
+        // Leaders of earlier releases move no votes to the last node.
+        self.supports(Feature::OrderedShutdown)
+            && self.config.cluster.dynamic_quorum
+            && self.config.nodes.values().any(|node| node.may_vote && stays(node.id))
+            && self.has_workload()
+    }
+
     /// Returns whether clients would notice a loss of quorum. A resource that is between two owners counts too.
-    pub fn has_workload(&self) -> bool {
+    fn has_workload(&self) -> bool {
         let mut resources = self.config.resources.values().filter(|resource| !resource.is_passive());
         resources.any(|resource| self.resource(resource.id).may_be_running || self.desired_online(resource.id))
     }
