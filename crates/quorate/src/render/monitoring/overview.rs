@@ -71,8 +71,9 @@ fn quorum_sentence(view: &OverviewView) -> String {
     let (cluster, up, voters) = (&view.service.cluster_name, view.voters_up.len(), view.voters);
     if !view.quorum {
         let (node, cause) = (&view.service.node_name, no_quorum_cause(&view.votes));
+        let itself = if view.votes.voters.contains(node) { ", itself included" } else { "" };
         return format!(
-            "Cluster {cluster} has no quorum: {node} reaches {up} of {voters} voting nodes, itself included, {cause}"
+            "Cluster {cluster} has no quorum: {node} reaches {up} of {voters} voting nodes{itself}, {cause}"
         );
     }
     let tolerance = match view.votes.decisive.as_slice() {
