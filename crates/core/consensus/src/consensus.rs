@@ -35,6 +35,8 @@ const DISK_STALLED_TICKS: u64 = 100;
 /// See [`Consensus::skips_heartbeat`].
 const LEARNER_HEARTBEAT_DIVISOR: u64 = 5;
 const MANY_LEARNERS_HEARTBEAT_DIVISOR: u64 = 15;
+/// A learner considers the leader lost after this many heartbeat intervals of silence: three of the rarest heartbeats.
+const LEARNER_TIMEOUT_HEARTBEATS: usize = 3 * MANY_LEARNERS_HEARTBEAT_DIVISOR as usize;
 
 /// Raft settings of one voter. Times are in ticks; the caller decides how long a tick is.
 #[derive(Clone, PartialEq, Eq, Debug)]
@@ -161,6 +163,7 @@ impl Consensus {
         if self.engine.raft.election_elapsed >= self.election_timer.timeout_ticks() && self.try_campaign() {
             self.election_timer.randomize_timeout();
         }
+        self.forget_silent_leader();
         self.ignored_pre_vote = None;
         self.handle_role_change();
         self.reads.tick();

@@ -1,6 +1,6 @@
 //! Starts elections, without a timeout if the leader's connection has closed.
 
-use super::Consensus;
+use super::{Consensus, LEARNER_TIMEOUT_HEARTBEATS};
 use model::VoterId;
 use raft::{StateRole, eraftpb};
 
@@ -43,6 +43,15 @@ impl Consensus {
         // The engine refuses while a committed voter change is not yet applied; the next timeout retries.
         let _ = self.engine.campaign();
         true
+    }
+
+    /// A voter forgets its leader when it campaigns. A learner never does, and would keep reporting a lost leader.
+    pub(super) fn forget_silent_leader(&mut self) {
+        let raft = &mut self.engine.raft;
+        let is_silent = raft.election_elapsed >= LEARNER_TIMEOUT_HEARTBEATS * raft.heartbeat_timeout();
+        if is_silent && !raft.promotable() {
+            raft.become_follower(raft.term, raft::INVALID_ID);
+        }
     }
 
     pub(super) fn step_pre_vote(&mut self, request: eraftpb::Message) {

@@ -50,6 +50,24 @@ fn learner_catches_up_and_becomes_voter() {
     assert_eq!(cluster.leader(), None);
 }
 
+#[test]
+fn learner_reports_a_leader_only_while_it_hears_from_one() {
+    let (mut cluster, leader) = Cluster::with_leader(&[1], 2);
+    cluster.add(2, Voters::default());
+    change(&mut cluster, VoterChange::AddLearner(voter(2)));
+    cluster.wait_until_all_applied();
+    for _ in 0..500 {
+        cluster.step();
+        assert_eq!(cluster.node(voter(2)).status().leader, Some(leader));
+    }
+    cluster.isolate(voter(2));
+    cluster.wait("the learner to lose its leader", |cluster| cluster.node(voter(2)).status().leader.is_none());
+    cluster.heal();
+    cluster.wait("the learner to find its leader", |cluster| cluster.node(voter(2)).status().leader == Some(leader));
+    cluster.write_commands(3);
+    cluster.wait_until_all_applied();
+}
+
 /// A learner gets few heartbeats, and on a slow disk it has not acknowledged its promotion yet.
 #[test]
 fn leader_survives_the_promotion_of_a_quiet_learner() {
