@@ -128,26 +128,27 @@ fn check_values(state: &State, steps: &mut [PlanStep]) -> Result<(), Refusal> {
 /// Returns whether the cluster still has quorum after the hypothetical steps. A node that stops hands its vote over,
 /// but one that fails cannot.
 fn keeps_quorum(published: &PublishedState, supposed: &[wire::Supposition]) -> Result<bool, Refusal> {
-    let (state, lost) = (&published.state, lost_nodes(published, supposed)?);
-    let has_failure = supposed.iter().any(|step| matches!(step.supposed, Some(Supposed::Loss(_))));
-    let stays = |node: NodeId| !lost.contains(&node) && state.active_incarnation(node).is_some();
-    Ok(published.has_quorum_without(&lost) || (!has_failure && state.moves_votes_on_stop(stays)))
-}
-
-/// Returns the nodes whose votes the hypothetical steps would remove.
-fn lost_nodes(published: &PublishedState, supposed: &[wire::Supposition]) -> Result<BTreeSet<NodeId>, Refusal> {
-    let mut lost = BTreeSet::new();
-    for supposition in supposed {
-        let names = match &supposition.supposed {
-            Some(Supposed::Loss(nodes)) => nodes.nodes.as_slice(),
+    let state = &published.state;
+    let (mut lost, mut has_failure) = (BTreeSet::new(), false);
+    for step in supposed {
+        let names = match &step.supposed {
+            Some(Supposed::Loss(failed)) => {
+                has_failure = true;
+                failed.nodes.as_slice()
+            }
             Some(Supposed::Stop(node)) => std::slice::from_ref(node),
             _ => continue,
         };
         for name in names {
-            lost.insert(published.state.resolve_node(name)?);
+            lost.insert(state.resolve_node(name)?);
         }
     }
-    Ok(lost)
+    if has_failure || lost.is_empty() {
+        return Ok(published.has_quorum_without(&lost));
+    }
+    lost.extend(state.config().nodes.keys().filter(|node| state.is_about_to_stop(**node)));
+    let stays = |node: NodeId| !lost.contains(&node) && state.active_incarnation(node).is_some();
+    Ok(published.has_quorum_without(&lost) || state.moves_votes_on_stop(stays))
 }
 
 fn plan_view(before: &State, plan: &DryRun) -> wire::PlanView {

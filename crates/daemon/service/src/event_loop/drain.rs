@@ -100,7 +100,8 @@ impl EventLoop {
             return self.start_shutdown(now);
         }
         tracing::info!(
-            "asked to stop: the groups of this node are moved or taken offline first; ask again to stop at once"
+            "asked to stop: the groups of this node are moved or taken offline first; ask again to stop at once, even \
+             if the other nodes then lose quorum"
         );
         self.start_drain(now);
     }

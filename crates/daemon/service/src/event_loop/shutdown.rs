@@ -37,6 +37,15 @@ impl EventLoop {
         2 * connected.count() > voters.nodes().count()
     }
 
+    /// Returns whether this node's exit costs running nodes their quorum.
+    fn leaves_minority(&self) -> bool {
+        let me = self.host.node();
+        let is_peer = |node: NodeId| node != me && self.peers.is_connected(node);
+        self.node.state().staying_nodes().any(is_peer)
+            && have_majority(&self.node, |node| node == me || is_peer(node))
+            && !have_majority(&self.node, is_peer)
+    }
+
     fn unexpired_drain(&self, now: BootTime) -> Option<&ShutdownDrain> {
         self.loop_state.health.drain.as_ref().filter(|drain| !drain.has_expired(self.node.state(), now))
     }
@@ -96,6 +105,9 @@ impl EventLoop {
             );
         }
         if released || leaderless || timed_out {
+            if self.leaves_minority() {
+                tracing::warn!("the nodes that stay have no majority of the votes without this node");
+            }
             self.loop_state.exit_reason = Some(ExitReason::Stopped);
         }
     }

@@ -162,6 +162,22 @@ fn last_voter_does_not_wait_for_votes_that_cannot_move() {
     kill(services.node(2).pid(), Signal::TERM);
     wait_until("n2 has been drained", DEADLINE, || services.log(2).contains("stopping: taking").then_some(()));
     assert!(!services.log(2).contains("other nodes need its vote"));
+    wait_until("n2 has stopped", DEADLINE, || services.node(2).exit_status());
+    assert!(services.log(2).contains("have no majority"));
+}
+
+#[test]
+fn plan_does_not_count_on_a_node_that_is_stopping() {
+    let dir = tempfile::tempdir().unwrap();
+    let mut services = bootstrap(dir.path(), 3);
+    start_slow_application(&services, dir.path());
+    assert_eq!(services.json(1, &["plan", "stop", "n1", "n2"])["quorum_lost"], false);
+    kill(services.node(3).pid(), Signal::TERM);
+    wait_until("n3 has announced its stop", DEADLINE, || {
+        services.try_json(1, &["events"])?.to_string().contains("n3 is about to stop").then_some(())
+    });
+    assert_eq!(services.json(1, &["plan", "stop", "n1", "n2"])["quorum_lost"], true);
+    assert_eq!(services.json(1, &["plan", "stop", "n2"])["quorum_lost"], false);
 }
 
 #[test]
@@ -177,6 +193,7 @@ fn last_node_keeps_quorum_when_all_others_are_stopped_together() {
     }
     for node in [1, 2, 4] {
         wait_until("the node has stopped", DEADLINE, || services.node(node).exit_status());
+        assert!(!services.log(node).contains("have no majority"), "n{node}");
     }
     services.json(3, &["group", "create", "Written"]);
 }
