@@ -181,7 +181,7 @@ message_table! {
     167 RoomIsMadeOn { node } "groups of lower priority are making room for it on {node}";
     168 HigherPriorityStartsFirst {} "groups of higher priority start first";
     169 TheClusterIsShutDown {} "the cluster is shut down";
-    170 NoNodeIsUpForIt {} "no node that can run it is up";
+    170 NoNodeIsUpForIt {} "no node that can run it is available";
     171 PersistentStatesWereIgnored {} "the cluster was started with persistent states ignored";
     172 ItsColdStartSettingIsOne {} "its ColdStartSetting is 1";
     173 ItsPriorityIsZero {} "its priority is 0";

@@ -42,19 +42,28 @@ impl QuorumView {
     pub(crate) fn pair_advice(&self) -> Option<String> {
         let ([a, b], None) = (self.voters.as_slice(), &self.witness) else { return None };
         let effect = match &self.second_vote {
-            _ if !self.quorum => {
-                let missing = self.voters.iter().find(|voter| !self.voters_up.contains(voter))?;
-                format!("Start {missing}. If it is lost for good, see `quorate quorum force --help`")
-            }
+            _ if !self.quorum => self.start_advice()?,
             Some(holder) => {
                 let other = if holder == a { b } else { a };
-                format!("Without {other}, {holder} runs all groups. If {holder} is lost, all groups stop")
+                format!("Without {other}, {holder} keeps quorum. If {holder} is lost, all groups stop")
             }
             None => format!("If {a} or {b} is lost, all groups stop"),
         };
         Some(format!(
             "{effect}.\nTo survive the loss of either, add a witness on any NFS or SMB share: quorate quorum set --file-share DIR"
         ))
+    }
+
+    /// Names the nodes that a pair without quorum needs. The node with the second vote is enough.
+    fn start_advice(&self) -> Option<String> {
+        let missing = Vec::from_iter(self.voters.iter().filter(|voter| !self.voters_up.contains(voter)));
+        let holder = self.second_vote.as_ref().filter(|holder| missing.contains(holder));
+        let start = match (holder, missing.as_slice()) {
+            (Some(node), _) | (None, &[node]) => format!("Start {node}. If it"),
+            (None, [a, b]) => format!("Start {a} and {b}. If either"),
+            (None, _) => return None,
+        };
+        Some(format!("{start} is lost for good, see `quorate quorum force --help`"))
     }
 
     /// Accounts for a node that holds the witness's vote, which would be lost with it, and for nodes that cannot use
@@ -160,7 +169,10 @@ mod tests {
     fn pair_without_quorum_names_the_node_to_start() {
         let advice = |up: &[bool]| QuorumView { quorum: false, ..view(up, "n2", false) }.pair_advice();
         assert!(advice(&[true, false]).unwrap().starts_with("Start n2. "));
+        assert!(advice(&[false, false]).unwrap().starts_with("Start n2. "));
         assert_eq!(advice(&[true, true]), None);
+        let without_second_vote = QuorumView { quorum: false, ..view(&[false, false], "", false) };
+        assert!(without_second_vote.pair_advice().unwrap().starts_with("Start n1 and n2. If either "));
     }
 
     #[test]
