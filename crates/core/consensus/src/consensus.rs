@@ -3,6 +3,7 @@
 
 mod election;
 mod log_queries;
+mod probes;
 mod transfer;
 
 use bytes::Bytes;
@@ -10,6 +11,7 @@ use model::{VOTERS_MAX, VoterId};
 use raft::eraftpb;
 use raft::prelude::{EntryType, MessageType};
 use raft::{ProgressState, RawNode, SnapshotStatus, StateRole};
+use std::collections::BTreeMap;
 
 use crate::convert;
 use crate::election_timer::ElectionTimer;
@@ -79,6 +81,8 @@ pub struct Consensus {
     /// Reads received before this leader's first commit, which the engine cannot serve yet.
     postponed_reads: Vec<eraftpb::Message>,
     outbox: Outbox,
+    /// For each follower that is being probed, the term and the previous index of the last append.
+    last_probes: BTreeMap<u64, (u64, u64)>,
     /// Proposals accepted since the last batch went to the engine. They share one append message.
     proposals: Vec<Bytes>,
     /// The hard state as of the latest batch handed to the caller.
@@ -120,6 +124,7 @@ impl Consensus {
             reads: PendingReads::new(config.me, config.seed, min),
             postponed_reads: Vec::new(),
             outbox: Outbox::default(),
+            last_probes: BTreeMap::new(),
             proposals: Vec::new(),
             issued_vote: vote,
             term_persisted,
@@ -190,6 +195,9 @@ impl Consensus {
                 self.postponed_reads.push(message);
             }
             return;
+        }
+        if kind == MessageType::MsgAppendResponse {
+            self.finish_empty_probe(&message);
         }
         match kind {
             MessageType::MsgRequestPreVote => self.step_pre_vote(message),
@@ -491,9 +499,12 @@ impl Consensus {
         self.engine.advance_append_async(batch);
         let voters_change = committed.iter().any(|entry| entry.get_entry_type() != eraftpb::EntryType::EntryNormal);
         ready.persist = self.start_batch(number, snapshot, entries, voters_change);
-        for message in messages {
+        for mut message in messages {
             if self.skips_heartbeat(&message) {
                 continue;
+            }
+            if message.get_msg_type() == MessageType::MsgAppend {
+                self.trim_repeated_probe(&mut message);
             }
             let message = convert::message_from_engine(message);
             let wait = if is_leader || convert::promises_nothing(message.kind) { Wait::ForVote } else { Wait::ForAll };

@@ -154,6 +154,8 @@ pub(crate) struct Cluster {
     pub(crate) keep_entries: u64,
     /// Number of messages sent so far, by kind.
     pub(crate) sent_by_kind: BTreeMap<u32, u64>,
+    /// Number of entries in all messages sent so far.
+    pub(crate) sent_entries: usize,
     pub(crate) snapshots_lost: bool,
     /// Nodes whose disk was tampered with.
     pub(crate) damaged: BTreeSet<VoterId>,
@@ -178,6 +180,7 @@ impl Cluster {
             commit_max: 0,
             keep_entries: 10,
             sent_by_kind: BTreeMap::new(),
+            sent_entries: 0,
             snapshots_lost: false,
             damaged: BTreeSet::new(),
             witness: (1, Record::default()),
@@ -362,6 +365,7 @@ impl Cluster {
     pub(crate) fn send(&mut self, message: Message) {
         let (from, to) = (VoterId::from_u64(message.from), VoterId::from_u64(message.to));
         *self.sent_by_kind.entry(message.kind).or_default() += 1;
+        self.sent_entries += message.entries.len();
         let lost = self.blocked_links.contains(&(from, to))
             || !self.nodes.contains_key(&to)
             || self.random.percent(self.fault_rates.loss)

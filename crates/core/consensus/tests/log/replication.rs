@@ -136,3 +136,33 @@ fn large_commands_are_replicated() {
     log.compact(last - 5);
     assert!((500_000..600_000).contains(&log.entries_bytes_since(0)));
 }
+
+/// On a slow link or disk, heartbeats are answered long before an append is.
+#[test]
+fn unanswered_probe_does_not_repeat_its_entries() {
+    let (mut cluster, leader) = Cluster::with_leader(&[1, 2, 3], 1);
+    cluster.wait_until_all_applied();
+    let slow = *cluster.nodes.keys().find(|id| **id != leader).unwrap();
+    cluster.isolate(slow);
+    cluster.write_commands(5);
+    cluster.run(4);
+    cluster.node(leader).log().report_unreachable(slow);
+    cluster.heal();
+    cluster.node(slow).disk_busy_until = cluster.now + 200;
+    let before = cluster.sent_entries;
+    cluster.wait_until_all_applied();
+    assert_eq!(cluster.sent_entries - before, 5);
+}
+
+#[test]
+fn follower_catches_up_after_a_lost_probe() {
+    let (mut cluster, leader) = Cluster::with_leader(&[1, 2, 3], 1);
+    cluster.wait_until_all_applied();
+    let follower = *cluster.nodes.keys().find(|id| **id != leader).unwrap();
+    cluster.isolate(follower);
+    cluster.node(leader).log().report_unreachable(follower);
+    cluster.write_commands(1);
+    cluster.heal();
+    cluster.wait_until_all_applied();
+    assert_eq!(cluster.leader(), Some(leader));
+}
