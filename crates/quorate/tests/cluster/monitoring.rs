@@ -1,6 +1,6 @@
 //! Tests metrics, health endpoints, `quorate check`, alerts and traces from the side of a monitoring system.
 
-use crate::support::{DEADLINE, DevCluster, kill, run, stderr, stdout, wait_until};
+use crate::support::{DEADLINE, DevCluster, bootstrap, kill, run, stderr, stdout, wait_until};
 use opentelemetry_proto::tonic::collector::trace::v1::ExportTraceServiceRequest;
 use opentelemetry_proto::tonic::common::v1::KeyValue;
 use opentelemetry_proto::tonic::common::v1::any_value::Value;
@@ -305,4 +305,29 @@ fn service_runs_while_web_port_is_in_use() {
     wait_until("it serves when the port is free", DEADLINE, || {
         get(&dev, 1, "/health").filter(|(status, _)| *status == 200)
     });
+}
+
+#[test]
+fn non_voters_report_the_loss_of_quorum_once_and_its_return_after_a_restart() {
+    let dir = tempfile::tempdir().unwrap();
+    let mut services = bootstrap(dir.path(), 3);
+    services.wait_all_up();
+    let file = dir.path().join("alerts");
+    let command = format!("echo \"$QUORATE_EVENT_TEXT\" >>{}", file.display());
+    services.json(1, &["alert", "create", "ops", "--on", "quorum", "--command", &command]);
+    for (id, name) in [(2, "n2"), (3, "n3")] {
+        services.json(1, &["node", "set", name, "NodeWeight=0"]);
+        wait_until("it has no vote", DEADLINE, || {
+            services.try_json(id, &["node", "show", name]).filter(|node| node["is_voter"] == false)
+        });
+    }
+    let alerts = |part: &str| std::fs::read_to_string(&file).ok().filter(|text| text.contains(part));
+    services.node(1).kill_all();
+    wait_until("the loss is reported", DEADLINE, || alerts("n2 has lost quorum: it reaches n3"));
+    assert!(services.text(3, &["--local", "status"]).contains("has no quorum"));
+    services.node(2).kill_all();
+    services.node(2).start();
+    services.node(1).start();
+    wait_until("the recovery is reported", DEADLINE, || alerts("n2 has quorum again"));
+    assert_eq!(alerts("n3 has lost quorum"), None);
 }

@@ -10,7 +10,7 @@ mod deliver;
 mod filter;
 mod message;
 mod progress;
-mod quorum_loss;
+pub(crate) mod quorum_loss;
 
 pub use filter::topics_of;
 pub use quorum_loss::watch as watch_quorum;

@@ -4,6 +4,7 @@
 use super::deliver::deliver;
 use super::message::Message;
 use super::progress::configured_alerts;
+use crate::api::views::LastContact;
 use crate::api_handle::ClientApi;
 use crate::runtime::display::node_name;
 use crate::runtime::published_state::PublishedState;
@@ -14,6 +15,10 @@ use model::{BootTime, NodeId, Version};
 use std::sync::Arc;
 use std::time::Duration;
 use tokio::time::{MissedTickBehavior, interval, sleep};
+
+/// Exists in the state directory from the report of a loss until that of the recovery. The service usually restarts in
+/// between.
+pub(crate) const MARKER_FILE: &str = "quorum-loss-reported";
 
 const POLL_INTERVAL: Duration = Duration::from_secs(1);
 /// Time without a leader before the loss is reported. Longer than an election or a restart of a few services.
@@ -27,12 +32,18 @@ const RETRY_DELAYS: [Duration; 3] = [Duration::from_secs(10), Duration::from_sec
 pub async fn watch(api: ClientApi) {
     let mut ticks = interval(POLL_INTERVAL);
     ticks.set_missed_tick_behavior(MissedTickBehavior::Delay);
-    let (mut since, mut reported) = (None, false);
+    let marker = api.settings.state_dir.join(MARKER_FILE);
+    // The loss is reported again after a restart, which may have cut the retries of the first report short.
+    let (mut since, mut reported, mut reported_before_restart) = (None, false, marker.exists());
     loop {
         ticks.tick().await;
         let (published, now) = (api.router.latest.get(), boot_time());
-        if published.state.version() < Version::SECOND || published.status.leader.is_some() {
-            if reported {
+        if published.state.version() < Version::SECOND {
+            continue;
+        }
+        if published.status.leader.is_some() {
+            if std::mem::take(&mut reported_before_restart) || reported {
+                drop(tokio::fs::remove_file(&marker).await);
                 let text = format!("{} has quorum again", api.settings.node_name);
                 notify_all(&api, &published, Level::Information, &text);
             }
@@ -40,20 +51,19 @@ pub async fn watch(api: ClientApi) {
             continue;
         }
         let since: BootTime = *since.get_or_insert(now);
-        let reachable = reachable_nodes(&api, &published, now);
+        let reachable = reachable_nodes(&api, &published);
         if !reported && now >= since.plus_ms(LOST_AFTER_MS) && reachable.iter().all(|node| *node > api.me()) {
             reported = true;
             notify_all(&api, &published, Level::Error, &describe_loss(&api, &published, &reachable));
+            // Without the file, a restart merely omits the report of the recovery.
+            drop(tokio::fs::write(&marker, "").await);
         }
     }
 }
 
-fn reachable_nodes(api: &ClientApi, published: &PublishedState, now: BootTime) -> Vec<NodeId> {
+fn reachable_nodes(api: &ClientApi, published: &PublishedState) -> Vec<NodeId> {
     let others = published.state.config().nodes.keys().copied().filter(|node| *node != api.me());
-    let is_reachable = |node: &NodeId| {
-        api.contacts.last_seen(*node).is_some_and(|last_seen| last_seen.plus_ms(UNREACHABLE_AFTER_MS) > now)
-    };
-    others.filter(is_reachable).collect()
+    others.filter(|node| api.last_contact_ms(*node).is_some_and(|age| age < UNREACHABLE_AFTER_MS)).collect()
 }
 
 fn describe_loss(api: &ClientApi, published: &PublishedState, reachable: &[NodeId]) -> String {

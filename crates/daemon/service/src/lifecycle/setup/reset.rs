@@ -52,9 +52,8 @@ pub fn reset(settings_file: &Path, state_dir: &Path) -> std::result::Result<Rese
     let key = state_dir.join(crate::secrets::key_file::KEY_FILE_NAME);
     let mark = crate::lifecycle::log_loss::mark_file(settings_file);
     let log = state_dir.join("log");
-    for path in
-        [settings_file.to_owned(), mark, key, state_dir.join("snapshots"), state_dir.join(crate::hooks::FILE_NAME)]
-    {
+    let names = ["snapshots", crate::hooks::FILE_NAME, crate::alerts::quorum_loss::MARKER_FILE];
+    for path in [settings_file.to_owned(), mark, key].into_iter().chain(names.map(|name| state_dir.join(name))) {
         if remove(&path).map_err(failed)? {
             removed.push(path);
         }
