@@ -39,11 +39,14 @@ impl EventLoop {
 
     /// Returns whether this node's exit costs running nodes their quorum.
     fn leaves_minority(&self) -> bool {
-        let me = self.host.node();
+        let (state, me) = (self.node.state(), self.host.node());
         let is_peer = |node: NodeId| node != me && self.peers.is_connected(node);
-        self.node.state().staying_nodes().any(is_peer)
+        let stays = |node: NodeId| is_peer(node) && state.staying_nodes().any(|staying| staying == node);
+        // Other stopping nodes count only if they wait for their votes to move.
+        let others_wait = state.moves_votes_on_stop(stays);
+        state.staying_nodes().any(is_peer)
             && have_majority(&self.node, |node| node == me || is_peer(node))
-            && !have_majority(&self.node, is_peer)
+            && !have_majority(&self.node, |node| stays(node) || others_wait && is_peer(node))
     }
 
     fn unexpired_drain(&self, now: BootTime) -> Option<&ShutdownDrain> {
