@@ -70,6 +70,6 @@ pub use name_resolution::hosts_file::forget as forget_names;
 pub use runtime::published_state::LEASE_OUTAGE_FAULT;
 pub use settings::Settings;
 pub use system::logging::LogFormat;
-pub use validate::{LEADER_DISK_CHECK, LOG_LAG_CHECK, WITNESS_VOTE_CHECK};
+pub use validate::{LEADER_DISK_CHECK, LOG_LAG_CHECK, WITNESS_CHECK, WITNESS_VOTE_CHECK};
 pub use web::{WebSession, certificates, limits as web_limits};
 pub use web_login::Page;

@@ -198,6 +198,21 @@ fn cluster_survives_loss_of_witness() {
 }
 
 #[test]
+fn plans_do_not_count_on_a_broken_witness() {
+    let (dir, share) = (tempfile::tempdir().unwrap(), tempfile::tempdir().unwrap());
+    let services = bootstrap(dir.path(), 2);
+    set_up_witness(share.path(), &services);
+    let loses_quorum = |step| services.json(2, &["plan", step, "n1"])["quorum_lost"] == true;
+    assert_eq!(["stop", "node-loss"].map(loses_quorum), [false, false]);
+    std::fs::remove_dir_all(share.path()).unwrap();
+    assert!(!services.run(2, &["validate", "--check"]).status.success());
+    let predicted = ["stop", "node-loss"].map(loses_quorum);
+    // The leader replaces the witness with a second vote within about a minute.
+    let is_replaced = services.json(2, &["quorum", "show"])["witness"]["votes"] == false;
+    assert!(is_replaced || predicted == [true, true], "{predicted:?}");
+}
+
+#[test]
 fn setting_the_same_share_replaces_only_a_lost_record() {
     let (dir, share) = (tempfile::tempdir().unwrap(), tempfile::tempdir().unwrap());
     let mut services = bootstrap_with_short_lease(dir.path(), 2);

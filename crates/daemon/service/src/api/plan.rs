@@ -56,7 +56,8 @@ impl ClientApi {
             Some(Query::Plan(_)) => self.plan(published, request.supposed.clone()).await.map(Found::Plan),
             Some(Query::Losses(_)) => {
                 let losses = self.foresight.losses(&published.state).await;
-                let view = |loss: &NodeLoss| loss_view(published, loss);
+                let without_witness = self.nodes_without_witness(published).await;
+                let view = |loss: &NodeLoss| loss_view(published, loss, &without_witness);
                 Ok(Found::Losses(wire::LossViews { losses: losses.iter().map(view).collect() }))
             }
             _ => return None,
@@ -70,7 +71,7 @@ impl ClientApi {
         published: &PublishedState,
         supposed: Vec<wire::Supposition>,
     ) -> Result<wire::PlanView, Refusal> {
-        let keeps_quorum = keeps_quorum(published, &supposed)?;
+        let keeps_quorum = keeps_quorum(self, published, &supposed).await?;
         let plan = self.dry_run(published, supposed).await?;
         let mut view = plan_view(&published.state, &plan);
         if !keeps_quorum {
@@ -127,7 +128,11 @@ fn check_values(state: &State, steps: &mut [PlanStep]) -> Result<(), Refusal> {
 
 /// Returns whether the cluster still has quorum after the hypothetical steps. A node that stops hands its vote over,
 /// but one that fails cannot.
-fn keeps_quorum(published: &PublishedState, supposed: &[wire::Supposition]) -> Result<bool, Refusal> {
+async fn keeps_quorum(
+    api: &ClientApi,
+    published: &PublishedState,
+    supposed: &[wire::Supposition],
+) -> Result<bool, Refusal> {
     let state = &published.state;
     let (mut lost, mut has_failure) = (BTreeSet::new(), false);
     for step in supposed {
@@ -143,12 +148,18 @@ fn keeps_quorum(published: &PublishedState, supposed: &[wire::Supposition]) -> R
             lost.insert(state.resolve_node(name)?);
         }
     }
-    if has_failure || lost.is_empty() {
-        return Ok(published.has_quorum_without(&lost));
+    if lost.is_empty() {
+        return Ok(true);
+    }
+    let without_witness = api.nodes_without_witness(published).await;
+    if has_failure {
+        return Ok(published.has_quorum_without(&lost, &without_witness));
     }
     lost.extend(state.config().nodes.keys().filter(|node| state.is_about_to_stop(**node)));
     let stays = |node: NodeId| !lost.contains(&node) && state.active_incarnation(node).is_some();
-    Ok(published.has_quorum_without(&lost) || state.moves_votes_on_stop(stays))
+    // A stopping node does not wait for votes that a witness seems to supply.
+    let gets_votes = |node: NodeId| stays(node) && !without_witness.contains(&node);
+    Ok(published.has_quorum_without(&lost, &without_witness) || state.moves_votes_on_stop(gets_votes))
 }
 
 fn plan_view(before: &State, plan: &DryRun) -> wire::PlanView {
@@ -164,9 +175,9 @@ fn plan_view(before: &State, plan: &DryRun) -> wire::PlanView {
     }
 }
 
-fn loss_view(published: &PublishedState, loss: &NodeLoss) -> wire::LossView {
+fn loss_view(published: &PublishedState, loss: &NodeLoss, without_witness: &BTreeSet<NodeId>) -> wire::LossView {
     let state = &published.state;
-    let quorum_lost = !published.has_quorum_without(&BTreeSet::from([loss.node]));
+    let quorum_lost = !published.has_quorum_without(&BTreeSet::from([loss.node]), without_witness);
     let stops = if quorum_lost { &state.quorum_loss_changes() } else { &loss.stops };
     wire::LossView {
         node: node_name(state, loss.node),

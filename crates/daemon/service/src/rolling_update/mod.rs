@@ -75,12 +75,14 @@ async fn perform_step(
     elapsed: Duration,
 ) -> Option<StepOutcome> {
     let (me, job) = (api.me(), job::Job::new(api, run));
+    let keeps_quorum = run.step == UpdateStep::Check
+        && published.has_quorum_without(&[me].into(), &api.nodes_without_witness(published).await);
     let (published, run) = (Arc::clone(published), run.clone());
     let perform = move || match run.command_of(run.step) {
         Some(command) => job.poll(command, run.step, &published.state),
-        None if run.step == UpdateStep::Check => job.check_no_earlier_job().or_else(|| {
-            published.state.check_before_update(&run, me, published.has_quorum_without(&[me].into()), elapsed)
-        }),
+        None if run.step == UpdateStep::Check => {
+            job.check_no_earlier_job().or_else(|| published.state.check_before_update(&run, me, keeps_quorum, elapsed))
+        }
         None => None,
     };
     let outcome = api.foresight.run(perform).await.flatten();

@@ -68,10 +68,12 @@ impl PublishedState {
         }
     }
 
-    /// Returns true if the remaining voters have a majority when all nodes in `lost` fail at once.
-    pub fn has_quorum_without(&self, lost: &BTreeSet<NodeId>) -> bool {
+    /// Returns true if the remaining voters have a majority when all nodes in `lost` fail at once. The witness counts
+    /// if one of them is not in `without_witness`.
+    pub fn has_quorum_without(&self, lost: &BTreeSet<NodeId>, without_witness: &BTreeSet<NodeId>) -> bool {
         let is_present = |node: &NodeId| !lost.contains(node) && self.state.active_incarnation(*node).is_some();
-        let present = self.votes().filter(|node| node.as_ref().is_none_or(is_present)).count();
+        let has_witness = self.votes().flatten().any(|node| is_present(&node) && !without_witness.contains(&node));
+        let present = self.votes().filter(|node| node.as_ref().map_or(has_witness, is_present)).count();
         lost.is_empty() || 2 * present > self.votes().count()
     }
 

@@ -107,7 +107,7 @@ impl Machine {
     /// Checks the witness: a node can continue alone only if it reaches it.
     async fn witness(&self) -> Option<Finding> {
         let (voter, witnesses, state) = self.witness.as_ref()?;
-        let (check, place) = ("witness", witnesses.store_of(state, *voter)?);
+        let (check, place) = (super::WITNESS_CHECK, witnesses.store_of(state, *voter)?);
         let timed_read = move || {
             let mut place = place?;
             place.check_exclusive_create()?;

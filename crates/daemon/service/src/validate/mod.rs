@@ -24,11 +24,16 @@ pub use machine::Machine;
 use crate::api_handle::ClientApi;
 use crate::finding::finding;
 use crate::planner;
+use crate::runtime::published_state::PublishedState;
 use crate::system::clock::{boot_time, system_zone_offset_s, wall_time};
 use model::NodeId;
 use proto::client::{MachineFacts, Severity, ValidateReply, ValidateRequest};
+use std::collections::BTreeSet;
 use std::time::Duration;
 use tokio::time::timeout;
+
+/// Name of the check that a node can use the witness.
+pub const WITNESS_CHECK: &str = "witness";
 
 /// Timeout for another node's checks, which test its disk and the paths to all nodes.
 const PEER_TIMEOUT: Duration = Duration::from_secs(15);
@@ -68,6 +73,16 @@ impl ClientApi {
             reply.findings.push(finding(Severity::Warning, "", "validation", text, "quorate validate"));
         }
         self.with_losses(reply).await
+    }
+
+    /// Returns the nodes that cannot use a witness that votes. The leader needs up to a minute longer to replace it.
+    pub(crate) async fn nodes_without_witness(&self, published: &PublishedState) -> BTreeSet<NodeId> {
+        if published.votes().all(|owner| owner.is_some()) {
+            return BTreeSet::new();
+        }
+        let findings = Box::pin(self.validate_cached()).await.findings;
+        let errors = findings.iter().filter(|it| it.check == WITNESS_CHECK && it.severity() == Severity::Error);
+        errors.filter_map(|error| published.state.resolve_node(&error.node).ok()).collect()
     }
 
     pub async fn validate(&self, request: ValidateRequest) -> ValidateReply {

@@ -42,10 +42,10 @@ impl QuorumView {
     pub(crate) fn pair_advice(&self) -> Option<String> {
         let ([a, b], None) = (self.voters.as_slice(), &self.witness) else { return None };
         let effect = match &self.second_vote {
-            _ if !self.quorum => self.start_advice()?,
+            _ if !self.quorum => return self.start_advice(),
             Some(holder) => {
                 let other = if holder == a { b } else { a };
-                format!("Without {other}, {holder} keeps quorum. If {holder} is lost, all groups stop")
+                format!("{holder} keeps quorum without {other}. If {holder} is lost, all groups stop")
             }
             None => format!("If {a} or {b} is lost, all groups stop"),
         };
@@ -63,7 +63,7 @@ impl QuorumView {
             (None, [a, b]) => format!("Start {a} and {b}. If either"),
             (None, _) => return None,
         };
-        Some(format!("{start} is lost for good, see `quorate quorum force --help`"))
+        Some(format!("{start} is lost for good, see `quorate quorum force --help`."))
     }
 
     /// Accounts for a node that holds the witness's vote, which would be lost with it, and for nodes that cannot use
@@ -73,7 +73,8 @@ impl QuorumView {
         if let Some(holder) = holder.filter(|_| self.decisive.is_empty()) {
             (self.losses_left, self.decisive) = (0, vec![holder.node.clone()]);
         }
-        let errors = findings.iter().filter(|it| it.check == "witness" && it.severity() == wire::Severity::Error);
+        let errors =
+            findings.iter().filter(|it| it.check == service::WITNESS_CHECK && it.severity() == wire::Severity::Error);
         let cut_off: Vec<&String> = errors.map(|finding| &finding.node).collect();
         if !cut_off.is_empty() && self.witness.as_ref().is_some_and(|witness| witness.votes) {
             self.losses_left = self.losses_left.min(self.voters_up.len().saturating_sub(self.votes_needed));
