@@ -213,6 +213,18 @@ fn plans_do_not_count_on_a_broken_witness() {
 }
 
 #[test]
+fn update_checks_the_witness_again_before_a_reboot() {
+    let (dir, share) = (tempfile::tempdir().unwrap(), tempfile::tempdir().unwrap());
+    let services = bootstrap(dir.path(), 2);
+    set_up_witness(share.path(), &services);
+    assert_eq!(services.json(1, &["plan", "stop", "n1"])["quorum_lost"], false);
+    std::fs::remove_dir_all(share.path()).unwrap();
+    let update = services.run(1, &["cluster", "update", "--command", "true", "--reboot-command", "false"]);
+    let error = String::from_utf8_lossy(&update.stderr);
+    assert!(error.contains("would have no quorum without it"), "{error}");
+}
+
+#[test]
 fn setting_the_same_share_replaces_only_a_lost_record() {
     let (dir, share) = (tempfile::tempdir().unwrap(), tempfile::tempdir().unwrap());
     let mut services = bootstrap_with_short_lease(dir.path(), 2);

@@ -18,6 +18,8 @@ use tokio::time::{Instant, sleep};
 
 const POLL_INTERVAL: Duration = Duration::from_millis(250);
 const RETRY_DELAY: Duration = Duration::from_secs(2);
+/// A node that has just rebooted may get its witness a moment later.
+const REVALIDATE_INTERVAL: Duration = Duration::from_secs(5);
 
 /// Takes part in runs until the service exits.
 pub async fn watch(api: ClientApi) {
@@ -67,6 +69,14 @@ pub async fn last_output(api: &ClientApi, state: &State) -> Option<Vec<u8>> {
     tokio::task::spawn_blocking(move || job.output_tail().ok()).await.ok()?
 }
 
+/// Returns whether the cluster keeps quorum without this node. A witness must have passed its check during this step.
+async fn survives_reboot(api: &ClientApi, published: &PublishedState, elapsed: Duration) -> bool {
+    if published.has_witness_vote() {
+        api.refresh_validation(elapsed.min(REVALIDATE_INTERVAL).as_millis() as u64).await;
+    }
+    published.has_quorum_without(&[api.me()].into(), &api.nodes_without_witness(published).await)
+}
+
 /// Returns `None` while the step is in progress, and for the steps that are not this node's.
 async fn perform_step(
     api: &ClientApi,
@@ -75,8 +85,8 @@ async fn perform_step(
     elapsed: Duration,
 ) -> Option<StepOutcome> {
     let (me, job) = (api.me(), job::Job::new(api, run));
-    let keeps_quorum = run.step == UpdateStep::Check
-        && published.has_quorum_without(&[me].into(), &api.nodes_without_witness(published).await);
+    let keeps_quorum =
+        run.step != UpdateStep::Check || run.reboot.is_empty() || survives_reboot(api, published, elapsed).await;
     let (published, run) = (Arc::clone(published), run.clone());
     let perform = move || match run.command_of(run.step) {
         Some(command) => job.poll(command, run.step, &published.state),

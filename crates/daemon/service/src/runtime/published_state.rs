@@ -77,6 +77,10 @@ impl PublishedState {
         lost.is_empty() || 2 * present > self.votes().count()
     }
 
+    pub fn has_witness_vote(&self) -> bool {
+        self.votes().any(|owner| owner.is_none())
+    }
+
     /// Returns the owner of each vote; `None` stands for the witness.
     pub fn votes(&self) -> impl Iterator<Item = Option<NodeId>> + '_ {
         self.status.voters.voters.iter().map(|voter: &VoterId| match voter.second_of() {

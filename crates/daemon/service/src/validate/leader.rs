@@ -22,7 +22,7 @@ const LEADER_TIMEOUT: Duration = Duration::from_millis(600);
 /// Returns true if the nodes are a majority now, but would need the witness after one more loss.
 fn is_needed_after_a_loss(published: &PublishedState) -> bool {
     let up = published.votes().flatten().filter(|node| published.state.active_incarnation(*node).is_some());
-    published.votes().any(|node| node.is_none()) && up.count() == published.votes().count() / 2 + 1
+    published.has_witness_vote() && up.count() == published.votes().count() / 2 + 1
 }
 
 pub(super) fn of_this_node(published: &PublishedState, me: NodeId) -> Vec<Finding> {

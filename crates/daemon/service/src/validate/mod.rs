@@ -59,13 +59,7 @@ impl ClientApi {
     /// waiting.
     pub async fn validate_cached(&self) -> ValidateReply {
         let api = self.clone();
-        let refresh = tokio::spawn(async move {
-            let mut validated_at = api.last_validation.time.lock().await;
-            if validated_at.is_none_or(|at| boot_time() >= at.plus_ms(CACHE_TTL_MS)) {
-                api.last_validation.reply.send_replace(api.run_validation(ValidateRequest::default()).await);
-                *validated_at = Some(boot_time());
-            }
-        });
+        let refresh = tokio::spawn(async move { api.refresh_validation(CACHE_TTL_MS).await });
         drop(timeout(REFRESH_WAIT, refresh).await);
         let mut reply = self.last_validation.reply.borrow().clone();
         if reply == ValidateReply::default() {
@@ -75,9 +69,18 @@ impl ClientApi {
         self.with_losses(reply).await
     }
 
+    /// Validates the cluster unless the cached result is younger than `max_age_ms`.
+    pub(crate) async fn refresh_validation(&self, max_age_ms: u64) {
+        let mut validated_at = self.last_validation.time.lock().await;
+        if validated_at.is_none_or(|at| boot_time() >= at.plus_ms(max_age_ms)) {
+            self.last_validation.reply.send_replace(self.run_validation(ValidateRequest::default()).await);
+            *validated_at = Some(boot_time());
+        }
+    }
+
     /// Returns the nodes that cannot use a witness that votes. The leader needs up to a minute longer to replace it.
     pub(crate) async fn nodes_without_witness(&self, published: &PublishedState) -> BTreeSet<NodeId> {
-        if published.votes().all(|owner| owner.is_some()) {
+        if !published.has_witness_vote() {
             return BTreeSet::new();
         }
         let findings = Box::pin(self.validate_cached()).await.findings;

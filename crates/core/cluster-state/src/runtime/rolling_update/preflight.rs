@@ -33,7 +33,8 @@ impl State {
         let fail_unless_recovering = |why: String| (!may_recover).then_some(StepOutcome::Failed(why));
         if !run.reboot.is_empty() && !has_quorum_without_it {
             return fail_unless_recovering(
-                "the cluster would have no quorum without it; two nodes need a witness".into(),
+                "the cluster would have no quorum without it; two nodes need a witness that passes `quorate validate`"
+                    .into(),
             );
         }
         if self.replicated_resources().any(|id| self.has_joining_replica(id))
