@@ -64,6 +64,16 @@ impl ClientApi {
         state.active_incarnation(self.me()) == Some(self.incarnation)
     }
 
+    /// Returns the time since the last sign of life from another node.
+    pub fn silence_ms(&self, node: NodeId) -> Option<u64> {
+        // Two nodes without a vote exchange no heartbeats, so their connection is the only sign of life.
+        let has_vote = self.router.latest.get().votes().flatten().any(|owner| owner == node || owner == self.me());
+        if !has_vote && self.router.forwarder.is_connected(node) {
+            return Some(0);
+        }
+        Some(boot_time().since_ns(self.contacts.last_seen(node)?) / 1_000_000)
+    }
+
     /// Returns true if this node is the leader and a quorum has confirmed that within one lease. A partitioned leader
     /// may not know yet that it was replaced.
     pub fn is_confirmed_leader(&self, published: &PublishedState) -> bool {

@@ -4,7 +4,6 @@
 use super::deliver::deliver;
 use super::message::Message;
 use super::progress::configured_alerts;
-use crate::api::views::LastContact;
 use crate::api_handle::ClientApi;
 use crate::runtime::display::node_name;
 use crate::runtime::published_state::PublishedState;
@@ -63,7 +62,7 @@ pub async fn watch(api: ClientApi) {
 
 fn reachable_nodes(api: &ClientApi, published: &PublishedState) -> Vec<NodeId> {
     let others = published.state.config().nodes.keys().copied().filter(|node| *node != api.me());
-    others.filter(|node| api.last_contact_ms(*node).is_some_and(|age| age < UNREACHABLE_AFTER_MS)).collect()
+    others.filter(|node| api.silence_ms(*node).is_some_and(|age| age < UNREACHABLE_AFTER_MS)).collect()
 }
 
 fn describe_loss(api: &ClientApi, published: &PublishedState, reachable: &[NodeId]) -> String {

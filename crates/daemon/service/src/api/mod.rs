@@ -26,7 +26,7 @@ pub mod resource_log;
 mod search;
 mod timeline;
 mod value_checks;
-pub(crate) mod views;
+mod views;
 mod watch_stream;
 
 pub use already_member::AlreadyMember;
@@ -419,12 +419,7 @@ impl ClientApi {
 
 impl views::LastContact for ClientApi {
     fn last_contact_ms(&self, node: NodeId) -> Option<u64> {
-        // Two nodes without a vote exchange no heartbeats, so their connection is the only sign of life.
-        let has_vote = self.router.latest.get().votes().flatten().any(|owner| owner == node || owner == self.me());
-        if !has_vote && self.router.forwarder.is_connected(node) {
-            return Some(0);
-        }
-        Some(boot_time().since_ns(self.contacts.last_seen(node)?) / 1_000_000)
+        self.silence_ms(node)
     }
 }
 
