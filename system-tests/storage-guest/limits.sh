@@ -9,7 +9,7 @@ unit=/sys/fs/cgroup/system.slice/quorate.service
 mount -t cgroup2 cgroup /sys/fs/cgroup
 mkdir -p $unit
 for parent in $unit/../.. $unit/..; do echo +cpu +memory >"$parent/cgroup.subtree_control"; done
-sed -n 's|^ExecStopPost=-||p' /quorate.service | sed 's/%n/quorate.service/; s/\$\$/$/' >/stop-post
+sed -n 's|^ExecStopPost=-||p' /quorate.service | sed 's/%n/quorate.service/; s/\$\$/$/g' >/stop-post
 echo "echo \$\$ >$unit/cgroup.procs && echo \$\$ >/q/pid && exec quorate serve --settings /q/n1/node.toml" >/start
 switch_on() { on 1 sh -c "while :; do sh /start; sh /stop-post; sleep 0.5; done >>/q/n1/log 2>&1" & }
 mv /quorate /usr/bin/quorate
