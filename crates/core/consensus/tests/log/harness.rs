@@ -231,7 +231,9 @@ impl Cluster {
         node.incarnation += 1;
         let stored = node.disk.clone();
         node.state = stored.snapshot.as_ref().map_or(State::default(), |snapshot| State::decode(&snapshot.data));
-        let seed = self.seed ^ node.incarnation << 32;
+        // `Consensus` mixes in the voter's ID. If the bits overlapped, two nodes could get the same election timeouts, and
+        // split the vote forever.
+        let seed = self.seed ^ node.incarnation << 48;
         let config = consensus::Config { has_never_voted: node.incarnation == 1, ..config(id, seed) };
         node.log = Some(Consensus::new(config, node.founding.clone(), stored).unwrap());
     }
