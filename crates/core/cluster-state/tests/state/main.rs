@@ -14,6 +14,7 @@ mod node_loss;
 mod properties;
 mod random;
 mod rebuild;
+mod recorded_logs;
 mod scale;
 mod world;
 

@@ -2,6 +2,7 @@
 
 use crate::case_error::CaseError;
 use crate::invariants;
+use crate::recorded_logs::recorder::Recorder;
 use cluster_state::command::Form;
 use cluster_state::command::{Entry, LogCommand, MemberCommand, ReportAges, ReportStatus, Reports, ResourceReport};
 use cluster_state::outcome::{Assignment, Demand, Notification, Outcome};
@@ -38,8 +39,9 @@ pub(crate) struct World {
     pub(crate) lost_lease: bool,
     /// Version at which the cluster is formed.
     pub(crate) version: Version,
-    incarnation_counts: BTreeMap<NodeId, u64>,
-    last_id: u64,
+    pub(crate) recorder: Option<Recorder>,
+    pub(crate) incarnation_counts: BTreeMap<NodeId, u64>,
+    pub(crate) last_id: u64,
 }
 
 impl World {
@@ -57,6 +59,7 @@ impl World {
             requester: None,
             lost_lease: false,
             version: model::level::SUPPORTED_VERSIONS.highest,
+            recorder: None,
             incarnation_counts: BTreeMap::new(),
             last_id: 0,
         }
@@ -76,6 +79,9 @@ impl World {
             requester: self.requester.take(),
             command,
         };
+        if let Some(recorder) = &mut self.recorder {
+            return recorder.apply(&mut self.state, &entry);
+        }
         let index = before.index() + 1;
         let outcome = self.state.apply(index, &entry);
         invariants::check(&before, &entry, &outcome, &self.state);

@@ -94,7 +94,7 @@ fn cases_cite_rules_and_rules_page_is_current() {
     assert!(problems.is_empty(), "{}", problems.join("\n"));
 }
 
-fn collect_case_files(directory: &Path, files: &mut Vec<PathBuf>) {
+pub(crate) fn collect_case_files(directory: &Path, files: &mut Vec<PathBuf>) {
     let entries = fs::read_dir(directory).unwrap_or_else(|error| panic!("{}: {error}", directory.display()));
     for entry in entries {
         let path = entry.unwrap_or_else(|error| panic!("{}: {error}", directory.display())).path();

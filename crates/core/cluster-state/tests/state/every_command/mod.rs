@@ -12,6 +12,8 @@ mod log_commands;
 mod mirror;
 mod sequence;
 
+use crate::recorded_logs::recorder::Recorder;
+use crate::world::World;
 use generator::Variant;
 use model::level::SUPPORTED_VERSIONS;
 use sequence::Sequence;
@@ -30,13 +32,27 @@ struct Coverage {
 
 #[test]
 fn random_commands_keep_the_state_valid() {
-    match std::env::var("SEEDS") {
-        Ok(seeds) => {
-            let (start, end) = seeds.split_once("..").expect("SEEDS is a range such as 100..200");
-            run(start.parse().unwrap()..end.parse().unwrap());
-        }
-        Err(_) => assert_all_accepted(run(0..120), 120..400),
+    match chosen_seeds() {
+        Some(seeds) => drop(run(seeds)),
+        None => assert_all_accepted(run(0..120), 120..400),
     }
+}
+
+fn chosen_seeds() -> Option<Range<u64>> {
+    let seeds = std::env::var("SEEDS").ok()?;
+    let (start, end) = seeds.split_once("..").expect("SEEDS is a range such as 100..200");
+    Some(start.parse().unwrap()..end.parse().unwrap())
+}
+
+/// Runs the chosen sequences with a recorder, and yields the seed, the first level and the result of each.
+pub(crate) fn record() -> impl Iterator<Item = (u64, u16, World)> {
+    let clusters =
+        Vec::from_iter((SUPPORTED_VERSIONS.lowest.level..=SUPPORTED_VERSIONS.highest.level).map(cluster::create));
+    chosen_seeds().into_iter().flatten().map(move |seed| {
+        let start = World { recorder: Some(Recorder::new()), ..clusters[seed as usize % clusters.len()].clone() };
+        let level = start.version.level;
+        (seed, level, Sequence::new(seed, &[start], &mut Coverage::default(), false).run())
+    })
 }
 
 fn run(seeds: Range<u64>) -> Coverage {

@@ -44,7 +44,7 @@ impl<'a> Sequence<'a> {
         }
     }
 
-    pub(super) fn run(mut self) {
+    pub(super) fn run(mut self) -> World {
         // Slow hosts leave many operations pending, fast ones let them finish.
         let host_speed = self.random.choice([2, 3, 8]).unwrap();
         for number in 1..=COMMANDS {
@@ -52,6 +52,9 @@ impl<'a> Sequence<'a> {
             self.apply_random_command();
             for _ in 0..self.random.u32(..host_speed) {
                 self.complete_pending_work();
+            }
+            if self.world.recorder.is_some() {
+                continue;
             }
             if self.is_traced || number % ROUND_TRIP_INTERVAL == 0 {
                 check_round_trip(&self.world.state);
@@ -63,6 +66,7 @@ impl<'a> Sequence<'a> {
                 run_queries(&self.world.state, &mut self.random);
             }
         }
+        self.world
     }
 
     /// Occasionally changes the state in one of the two ways that bypass the log.
@@ -131,6 +135,9 @@ impl<'a> Sequence<'a> {
         let before = self.world.state.clone();
         self.world.notifications.clear();
         let reply = self.world.apply(command).reply;
+        if self.world.recorder.is_some() {
+            return true;
+        }
         let World { state, notifications, .. } = &self.world;
         for notification in notifications.iter().chain(&state.unannounced_changes(&before, notifications)) {
             self.mirror.follow(state, notification);
