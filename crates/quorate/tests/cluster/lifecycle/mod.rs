@@ -6,6 +6,7 @@ mod every_kind;
 pub(crate) mod joining;
 pub(crate) mod limits;
 mod rebuild;
+mod released;
 mod rolling_update;
 pub(crate) mod sd_notify;
 pub(crate) mod shutdown;
