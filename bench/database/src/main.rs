@@ -27,10 +27,6 @@ struct Arguments {
     quorate: PathBuf,
     #[arg(long, default_value = "etcd")]
     etcd: PathBuf,
-    /// Path to a binary of the first release. Also measures a cluster created by it, whose nodes communicate without
-    /// encryption.
-    #[arg(long)]
-    first_release: Option<PathBuf>,
     /// Also measure this earlier program.
     #[arg(long)]
     baseline: Option<PathBuf>,
@@ -45,10 +41,6 @@ async fn main() -> Result<(), load::Failure> {
     let folder = tempfile::tempdir()?;
     let mut subjects: Vec<Box<dyn Subject>> = Vec::new();
     subjects.push(Box::new(quorate::Quorate::start(&arguments.quorate, &folder.path().join("quorate")).await?));
-    if let Some(founder) = &arguments.first_release {
-        let folder = folder.path().join("clear");
-        subjects.push(Box::new(quorate::Quorate::start_in_the_clear(founder, &arguments.quorate, &folder).await?));
-    }
     if let Some(program) = &arguments.baseline {
         let mut baseline = quorate::Quorate::start(program, &folder.path().join("baseline")).await?;
         baseline.name = "baseline";

@@ -20,16 +20,6 @@ pub struct Quorate {
 }
 
 impl Quorate {
-    /// Creates the cluster with a binary of the first release, whose clusters are unencrypted until they are upgraded,
-    /// then restarts it with `binary`.
-    pub async fn start_in_the_clear(founder: &Path, binary: &Path, folder: &Path) -> Result<Quorate, Failure> {
-        let mut founded = Quorate::start(founder, folder).await?;
-        let pid = founded.dev.id().ok_or("it has ended")?.to_string();
-        Command::new("kill").args(["-TERM", &pid]).status().await?;
-        founded.dev.wait().await?;
-        Ok(Quorate { name: "quorate-clear", ..Quorate::start(binary, folder).await? })
-    }
-
     pub async fn start(binary: &Path, folder: &Path) -> Result<Quorate, Failure> {
         let binary = binary.canonicalize().map_err(|error| format!("{}: {error}", binary.display()))?;
         let dev = Command::new(binary)

@@ -20,7 +20,6 @@ pub enum Command {
     Affinity(AffinityCommand),
     FaultDomain(FaultDomainCommand),
     Network(NetworkCommand),
-    /// Requires functional level 2.
     Transaction(Transaction),
 }
 

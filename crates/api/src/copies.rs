@@ -5,8 +5,8 @@
 
 use crate::keys::{FUNCTIONAL_LEVEL, GROUPS, RESOURCES};
 use crate::stored::number;
+use model::WallTime;
 use model::hive::{Hive, Key, join};
-use model::{Version, WallTime};
 
 /// Group property: the number of nodes that run a copy, or [`ALL_NODES`]; 0 for an ordinary group.
 pub const COPIES: &str = "Copies";
@@ -15,6 +15,8 @@ pub const ALL_NODES: u32 = model::limit::NONE;
 pub const COPY_OF: &str = "CopyOf";
 /// Read-only property of a copy: the id of its node.
 pub const COPY_NODE: &str = "CopyNode";
+/// In a backup of a lower functional level, a value named [`COPY_OF`] belongs to the user.
+const LOWEST_LEVEL_WITH_COPIES: u32 = 3;
 
 /// Returns the name that the copy of a group or resource has on a node.
 pub fn copy_name(name: &str, node: &str) -> String {
@@ -24,7 +26,7 @@ pub fn copy_name(name: &str, node: &str) -> String {
 /// Returns the database without the groups and resources that are copies.
 pub fn without_copies(hive: &Hive) -> Hive {
     let mut configured = hive.clone();
-    if number(hive.root(), FUNCTIONAL_LEVEL) < Some(Version::THIRD.level.into()) {
+    if number(hive.root(), FUNCTIONAL_LEVEL) < Some(LOWEST_LEVEL_WITH_COPIES) {
         return configured;
     }
     for class in [GROUPS, RESOURCES] {

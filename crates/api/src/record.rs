@@ -1,5 +1,5 @@
 //! Records: the parts of the configuration that are plain keys of the database instead of objects. Clients write them
-//! with registry commands. From functional level 3 on, they are in the history and can be part of a transaction.
+//! with registry commands. They are in the history and can be part of a transaction.
 
 use crate::alert::ALERTS;
 use crate::classification::RECORD_KEYS as CLASSES;

@@ -28,7 +28,7 @@ use api::record::{SECRET_VALUE, SECRETS};
 use api::stored::{list, number, text};
 use model::dependency::parse_all;
 use model::hive::{Key, join};
-use model::{Feature, Hive, NodeId, NodeState, Refusal, Value, Win32Code, fold, shell_word};
+use model::{Hive, NodeId, NodeState, Refusal, Value, Win32Code, fold, shell_word};
 use proto::command::types::{GroupCommand, GroupDependency, RegistryCommand};
 use role_planner::{ClusterFacts, ExistingResource, RoleSteps, superuser_secret};
 use std::collections::BTreeSet;
@@ -84,12 +84,7 @@ impl Client {
             groups.swap(1, 2);
         }
         let (secret_steps, superuser_password) = self.new_secrets(plan).await?;
-        if secret_steps.is_empty() || self.has_level(Feature::SecretsInTransactions.since()).await? {
-            steps.splice(..0, secret_steps);
-        } else {
-            self.check_all(steps.clone()).await?;
-            self.execute_all(secret_steps).await?;
-        }
+        steps.splice(..0, secret_steps);
         let mut disks = Vec::new();
         for existing in plan.resources.iter().filter_map(|planned| planned.to_change(Some(&group))) {
             disks.push(self.resource(&existing.id).await?);
@@ -137,7 +132,6 @@ impl Client {
             None => self.status().await?.node_id,
         };
         let cluster = ClusterFacts {
-            functional_level: self.cluster().await?.functional_level,
             owner: NodeId(owner),
             nodes: self.nodes().await?.into_iter().map(|node| node.name).collect(),
         };

@@ -71,20 +71,6 @@ impl<'a> Object<'a> {
 }
 
 impl Client {
-    pub(crate) async fn has_level(&self, version: model::Version) -> Result<bool, Refusal> {
-        Ok(self.cluster().await?.functional_level >= version.level.into())
-    }
-
-    /// Refuses below a functional level. `needs` begins the sentence: "Secrets need".
-    pub(crate) async fn require_level(&self, version: model::Version, needs: &str) -> Result<(), Refusal> {
-        if self.has_level(version).await? {
-            return Ok(());
-        }
-        let message = format!("{needs} functional level {}", version.level);
-        Err(Refusal::new(model::Win32Code::ERROR_CLUSTER_UPGRADE_INCOMPLETE, message)
-            .next("quorate cluster upgrade --check"))
-    }
-
     /// Renames the cluster.
     pub async fn rename_cluster(&self, name: &str) -> Result<(), Refusal> {
         self.execute_done(Command::Cluster(ClusterCommand::Rename { name: name.into() })).await

@@ -3,7 +3,7 @@
 use crate::{Client, Object, PropertyChange, PropertyScope};
 use api::keys;
 use api::name_server::{self, NameServer};
-use model::{Refusal, Value, Version, Win32Code, to_hex};
+use model::{Refusal, Value, Win32Code, to_hex};
 use proto::client::TryNameServerRequest;
 use proto::command::value_from_wire;
 
@@ -70,10 +70,8 @@ impl Client {
     /// Sets the DNS server at which names are registered from now on; they are removed together with their resources.
     /// Records on a previous server are left in place.
     ///
-    /// With `with_test`, fails unless [`Client::test_name_server`] would succeed. Fails with
-    /// ERROR_CLUSTER_UPGRADE_INCOMPLETE below functional level 2.
+    /// With `with_test`, fails unless [`Client::test_name_server`] would succeed.
     pub async fn set_name_server(&self, server: &DnsServer, with_test: bool) -> Result<(), Refusal> {
-        self.check_level_for_names().await?;
         self.try_name_server(server.request(with_test)).await?;
         let mut set = vec![(name_server::ADDRESS, server.address.clone()), (name_server::ZONE, server.zone.clone())];
         if let Some(key) = &server.key {
@@ -99,7 +97,6 @@ impl Client {
 
     /// Makes every node list the names in its /etc/hosts instead of using a DNS server.
     pub async fn keep_names_in_hosts_files(&self) -> Result<(), Refusal> {
-        self.check_level_for_names().await?;
         self.set_name_server_properties(vec![(name_server::HOSTS_FILE, Value::Dword(1))]).await
     }
 
@@ -113,13 +110,5 @@ impl Client {
         let value = |name: &str| set.iter().find(|(known, _)| *known == name).map(|(_, value)| value.clone());
         let changes = name_server::PROPERTIES.map(|name| PropertyChange { name: name.into(), value: value(name) });
         self.set_properties(Object::Cluster, PropertyScope::Private, changes.to_vec()).await.map(drop)
-    }
-
-    async fn check_level_for_names(&self) -> Result<(), Refusal> {
-        if self.has_level(Version::SECOND).await? {
-            return Ok(());
-        }
-        let message = "Names can be registered only after the functional level of the cluster has been raised";
-        Err(Refusal::new(Win32Code::ERROR_CLUSTER_UPGRADE_INCOMPLETE, message).next("quorate cluster upgrade"))
     }
 }

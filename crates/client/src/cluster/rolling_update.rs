@@ -2,7 +2,7 @@
 
 use crate::Client;
 use api::rolling_update::{FAULT_ID, KEY, UpdateRun};
-use model::{Refusal, Version, Win32Code};
+use model::{Refusal, Win32Code};
 
 const STATUS_COMMAND: &str = "quorate cluster update --status";
 
@@ -13,9 +13,8 @@ impl Client {
         Ok(UpdateRun::read(|wanted| Some(keys.first()?.values.iter().find(|(name, _)| name == wanted)?.1.clone())))
     }
 
-    /// Starts a run with these commands, timeouts and pending nodes. Requires functional level 3.
+    /// Starts a run with these commands, timeouts and pending nodes.
     pub async fn start_update(&self, mut run: UpdateRun) -> Result<(), Refusal> {
-        self.require_level(Version::THIRD, "A rolling update needs").await?;
         let last = self.update_run().await?.unwrap_or_default();
         if let Some(node) = last.current_node() {
             let message = format!("An update is already in progress, on {node}");

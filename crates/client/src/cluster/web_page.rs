@@ -2,7 +2,7 @@
 
 use crate::Client;
 use api::https::{HttpsSettings, KEY};
-use model::{Refusal, Version};
+use model::Refusal;
 use proto::client::OpenPageRequest;
 
 impl Client {
@@ -11,9 +11,8 @@ impl Client {
         Ok(HttpsSettings::read(|wanted| Some(keys.first()?.values.iter().find(|(name, _)| name == wanted)?.1.clone())))
     }
 
-    /// Stores the settings, after encrypting each key that is given in clear. Requires functional level 3.
+    /// Stores the settings, after encrypting each key that is given in clear.
     pub async fn set_https_settings(&self, mut settings: HttpsSettings) -> Result<(), Refusal> {
-        self.require_level(Version::THIRD, "HTTPS needs").await?;
         for key in [&mut settings.session_key, &mut settings.private_key, &mut settings.ca_private_key] {
             if !key.is_empty() && api::sealed::from_text(key).is_none() {
                 *key = self.seal_for_cluster(key).await?;

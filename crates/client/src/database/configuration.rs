@@ -59,7 +59,7 @@ impl Client {
     }
 
     /// Returns the newest `limit` configuration changes with a number above `after`, oldest first. A `limit` of 0
-    /// returns all that are retained. Changes are not recorded at functional level 1.
+    /// returns all that are retained.
     pub async fn changes(&self, after: u64, limit: u32) -> Result<Vec<Change>, Refusal> {
         let mut changes = Vec::new();
         for chunk in self.query_in_pieces(Query::Changes(ChangesQuery { after, limit })).await? {

@@ -8,7 +8,7 @@ use api::keys::{
 };
 use model::checkpoint::path_error;
 use model::hive::join;
-use model::{Refusal, Value, Version, Win32Code, fold, shell_word};
+use model::{Refusal, Value, Win32Code, fold, shell_word};
 
 /// A file or database key that is checkpointed for a resource.
 #[derive(Clone, PartialEq, Eq, Debug)]
@@ -80,11 +80,6 @@ impl Client {
             if !is_file(path) {
                 self.key(path).await?;
             }
-        }
-        let level = self.cluster().await?.functional_level;
-        if paths.iter().any(|path| is_file(path)) && level < Version::SECOND.level.into() {
-            let message = "Files can move with a resource only at functional level 2 or higher";
-            return Err(Refusal::new(Win32Code::ERROR_NOT_SUPPORTED, message).next("quorate cluster upgrade --check"));
         }
         let key = self.resource_key(resource).await?;
         for path in paths {

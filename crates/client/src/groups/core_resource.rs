@@ -103,10 +103,7 @@ impl Client {
         let deadline = Instant::now() + timeout;
         loop {
             let removed = match self.offline_resource_with(resource, OfflineResourceFlags::default()).await {
-                // Functional level 1 refuses a failed resource, but no longer restarts it.
-                Ok(_) | Err(Refusal { code: Win32Code::ERROR_RESOURCE_FAILED, .. }) => {
-                    self.delete_resource(resource).await
-                }
+                Ok(_) => self.delete_resource(resource).await,
                 refused => refused,
             };
             match removed {

@@ -68,7 +68,7 @@ impl Client {
         let refusal = match code {
             Win32Code::ERROR_SUCCESS => return Ok(()),
             Win32Code::ERROR_INVALID_FUNCTION => {
-                Refusal::new(code, format!("Node {owner} is down, or runs a release that cannot confirm a stop"))
+                Refusal::new(code, format!("Node {owner} is down, so it cannot confirm a stop"))
             }
             _ => Refusal::new(
                 Win32Code::ERROR_INVALID_STATE,

@@ -7,7 +7,7 @@ use crate::nodes::joining::{JoiningMachine, NotConfigured};
 use crate::{Client, Membership, NodeConfiguration, NodeView};
 use bytes::Bytes;
 use model::NodeState;
-use model::{Guid, Refusal, Version, Win32Code, fold, group_type, shell_word};
+use model::{Guid, Refusal, Win32Code, fold, group_type, shell_word};
 use proto::joining::JoinCode;
 use std::time::Duration;
 use tokio::time::{Instant, sleep};
@@ -117,7 +117,7 @@ impl Client {
         let machine = machine?;
         let keys = machine.keys(&new.code).await?;
         // A machine without keys could not join. The keys may also have been stripped in transit.
-        if keys.is_empty() && self.has_level(Version::SECOND).await? {
+        if keys.is_empty() {
             let message = format!(
                 "The service at {} did not prove the keys of its machine, which the nodes of this cluster need: is \
                  the same version installed there?",

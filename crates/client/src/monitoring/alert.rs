@@ -9,7 +9,7 @@ use api::alert::{ALERTS, Alert, Delivery, LOG, TEST, TOLD, Way, deliveries_path,
 use api::alert::{SILENCED_FROM, SILENCED_UNTIL};
 use api::{keys, sealed};
 use model::name::check_key_name;
-use model::{Refusal, Value, Version, Win32Code, fold, shell_word};
+use model::{Refusal, Value, Win32Code, fold, shell_word};
 use proto::command::types::BatchStep;
 use std::time::Duration;
 use std::time::SystemTime;
@@ -41,12 +41,10 @@ impl Client {
     /// Creates an alert that reports events from now on. A webhook's URL and secret are encrypted before they are
     /// stored, which requires a connection over the service's socket or with a token.
     ///
-    /// Fails with ERROR_ALREADY_EXISTS if the name is taken, with ERROR_INVALID_PARAMETER if the delivery settings are
-    /// invalid, and with ERROR_CLUSTER_UPGRADE_INCOMPLETE at functional level 1, where the leader may run an older
-    /// version.
+    /// Fails with ERROR_ALREADY_EXISTS if the name is taken, and with ERROR_INVALID_PARAMETER if the delivery settings
+    /// are invalid.
     pub async fn create_alert(&self, alert: Alert) -> Result<(), Refusal> {
         check_key_name("alert", &alert.name)?;
-        self.check_level_for_alerts().await?;
         let alert = self.seal_secrets(alert).await?;
         let newest = self.events(&EventsQuery { limit: 1, ..EventsQuery::default() }).await?;
         let last_event = Value::Qword(newest.last().map_or(0, |event| event.sequence));
@@ -96,7 +94,6 @@ impl Client {
 
     /// Drops the alert's messages about what happens from now until `time` has passed. Zero ends a silence.
     pub async fn silence_alert(&self, name: &str, time: Duration) -> Result<(), Refusal> {
-        self.require_level(Version::THIRD, "Silencing an alert needs").await?;
         let (name, now) = (self.alert(name).await?.name, SystemTime::UNIX_EPOCH.elapsed().unwrap_or_default());
         let set = |name: &str, time: Duration| BatchStep::SetValue {
             name: name.into(),
@@ -134,7 +131,6 @@ impl Client {
     /// Fails with ERROR_TIMEOUT if no node attempts the delivery within `timeout`.
     pub async fn test_alert(&self, name: &str, timeout: Duration) -> Result<Delivery, Refusal> {
         let name = self.alert(name).await?.name;
-        self.check_level_for_alerts().await?;
         let (path, id) = (deliveries_path(&name), Value::Sz(new_guid().to_string()));
         let request_test = BatchStep::SetValue { name: TEST.into(), value: id.clone() };
         self.batch("", vec![BatchStep::CreateKey { path: path.clone() }, request_test]).await?;
@@ -152,15 +148,6 @@ impl Client {
             }
             sleep(POLL_INTERVAL).await;
         }
-    }
-
-    async fn check_level_for_alerts(&self) -> Result<(), Refusal> {
-        if self.has_level(Version::SECOND).await? {
-            return Ok(());
-        }
-        let message =
-            "Alerts need functional level 2: below that, the leader may run a version that does not support them";
-        Err(Refusal::new(Win32Code::ERROR_CLUSTER_UPGRADE_INCOMPLETE, message).next("quorate cluster upgrade"))
     }
 
     async fn seal_secrets(&self, mut alert: Alert) -> Result<Alert, Refusal> {

@@ -2,7 +2,7 @@
 
 use crate::{Client, NodeView, Object, PropertyChange, PropertyScope};
 use model::flags::{DrainFlags, ResumeFailback};
-use model::{NodeState, Refusal, Value, Version, Win32Code, shell_word};
+use model::{NodeState, Refusal, Value, Win32Code, shell_word};
 use proto::command::value_from_wire;
 use std::time::Duration;
 use tokio::time::{Instant, sleep};
@@ -17,17 +17,14 @@ const POLL_INTERVAL: Duration = Duration::from_millis(50);
 
 impl Client {
     /// Like [`Client::evict_node`], but first drains a running node, within `timeout`, and takes its vote away. Its
-    /// service then exits. Requires functional level 3.
+    /// service then exits.
     ///
     /// Fails with ERROR_CLUSTER_EVICT_INVALID_REQUEST if the other nodes would have no quorum, and with
     /// ERROR_CANT_EVICT_ACTIVE_NODE if a group cannot leave the node. The node then gets its groups and its vote back.
     pub async fn drain_and_evict_node(&self, node: &str, timeout: Duration) -> Result<(), Refusal> {
-        let active = match self.evict_node(node).await {
-            Err(refusal) if refusal.code == Win32Code::ERROR_CANT_EVICT_ACTIVE_NODE => refusal,
+        match self.evict_node(node).await {
+            Err(refusal) if refusal.code == Win32Code::ERROR_CANT_EVICT_ACTIVE_NODE => {}
             other => return other.map(drop),
-        };
-        if !self.has_level(Version::THIRD).await? {
-            return Err(active);
         }
         let before = self.node(node).await?;
         if !self.quorum_without(node, true).await? {

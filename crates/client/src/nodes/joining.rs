@@ -109,7 +109,6 @@ impl JoiningMachine {
     }
 
     /// Like [`JoiningMachine::try_code`], but returns the machine's public keys, encoded as in [`crate::NodeAddress`].
-    /// They are empty if the machine runs the first release.
     pub(crate) async fn keys(&self, code: &JoinCode) -> Result<Bytes, Refusal> {
         match self.join_status().await? {
             JoinStatus::Configured(node) => Err(self.already_member(&node)),

@@ -4,7 +4,7 @@ use crate::query::unexpected;
 use crate::{BatchStep, Client, NodeCheckView, PropertyChange};
 use api::node_check::{PROBES, USER, check_name, path};
 use model::name::shorten;
-use model::{Refusal, Version, Win32Code, fold, shell_word};
+use model::{Refusal, Win32Code, fold, shell_word};
 use proto::client::Everything;
 use proto::client::query_reply::Result as Wire;
 use proto::client::query_request::Query;
@@ -27,9 +27,7 @@ impl Client {
     }
 
     /// Creates a check. The settings have the names that they have in a configuration file; times are in milliseconds.
-    /// Requires functional level 3.
     pub async fn create_node_check(&self, name: &str, settings: Vec<PropertyChange>) -> Result<(), Refusal> {
-        self.require_level(Version::THIRD, "A node check needs").await?;
         check_name(name).map_err(|why| {
             Refusal::new(Win32Code::ERROR_INVALID_NAME, format!("{:?} cannot be a node check: {why}", shorten(name)))
         })?;

@@ -1,8 +1,8 @@
 //! Actions: several requests that the history shows, and reverts, as one change.
 //!
 //! Most actions are one transaction. Some have to wait for the outside world between two requests. The IDs of their
-//! requests have a common prefix, by which readers of the history merge the changes. So this works with every release of
-//! the service, and each request is still checked and recorded by itself.
+//! requests have a common prefix, by which readers of the history merge the changes. Each request is still checked and
+//! recorded by itself.
 
 use super::new_request_id;
 use crate::Client;

@@ -32,8 +32,7 @@ impl Client {
     }
 
     /// Makes the next change conditional on nothing having happened since the plan that returned `next_event`
-    /// ([`PlanView::next_event`]). Otherwise the change fails with ERROR_REVISION_MISMATCH. Requires functional
-    /// level 2.
+    /// ([`PlanView::next_event`]). Otherwise the change fails with ERROR_REVISION_MISMATCH.
     pub fn only_at_event(&self, next_event: u64) {
         *self.planning.only_at_event.lock().unwrap_or_else(PoisonError::into_inner) = Some(next_event);
     }

@@ -42,9 +42,6 @@ impl Client {
         change: Change,
         extra_steps: &[BatchStep],
     ) -> Result<(), Refusal> {
-        if change == Change::Allow(crate::Rights::OPERATE) {
-            self.require_level(model::Version::THIRD, "The right operate needs").await?;
-        }
         let mut last_refusal = None;
         for _ in 0..ATTEMPTS_MAX {
             match self.try_change_access(account, change, extra_steps).await {

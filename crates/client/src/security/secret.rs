@@ -5,7 +5,7 @@ use api::record::{SECRET_VALUE, SECRETS};
 use api::{keys, sealed};
 use model::hive::join;
 use model::secret::{NAME_BYTES_MAX, VALUE_BYTES_MAX, is_valid_name};
-use model::{Refusal, Value, Version, Win32Code};
+use model::{Refusal, Value, Win32Code};
 
 /// What can be shown of a secret.
 #[derive(Clone, PartialEq, Eq, Debug)]
@@ -17,14 +17,13 @@ pub struct SecretInfo {
 }
 
 impl Client {
-    /// Creates or replaces a secret. Running resources keep the old value. Requires functional level 3, and a
-    /// connection over the service's socket or with a token.
+    /// Creates or replaces a secret. Running resources keep the old value. Requires a connection over the service's
+    /// socket or with a token.
     pub async fn set_secret(&self, name: &str, value: &str) -> Result<(), Refusal> {
         let path = path_of(name)?;
         if value.is_empty() || value.len() > VALUE_BYTES_MAX || value.contains('\0') {
             return Err(invalid(format!("A secret is a text of 1 to {VALUE_BYTES_MAX} bytes without NUL")));
         }
-        self.require_level(Version::THIRD, "Secrets need").await?;
         let value = Value::Sz(self.seal_for_cluster(value).await?);
         self.batch("", vec![BatchStep::CreateKey { path }, BatchStep::SetValue { name: SECRET_VALUE.into(), value }])
             .await

@@ -7,7 +7,7 @@ use api::token::{EXPIRY, KEYS as CLIENTS};
 use model::name::check_key_name;
 use model::security::access::Rights;
 use model::security::sid::{Account, Sid};
-use model::{Feature, PublicKey, Refusal, Value, Version, WallTime, Win32Code};
+use model::{PublicKey, Refusal, Value, WallTime, Win32Code};
 use proto::client::NodeView;
 use proto::command::types::BatchStep;
 use std::collections::BTreeMap;
@@ -39,8 +39,8 @@ impl Client {
     /// Creates a token with the given rights for a user on another machine. The token cannot be retrieved again. With a
     /// `certificate` (PEM, Ed25519), the user is identified by its key and no secret is generated.
     ///
-    /// Fails with ERROR_INVALID_DATA for any other kind of certificate, with ERROR_ALREADY_EXISTS if the name is taken,
-    /// and with ERROR_CLUSTER_UPGRADE_INCOMPLETE while the nodes still communicate without encryption.
+    /// Fails with ERROR_INVALID_DATA for any other kind of certificate, and with ERROR_ALREADY_EXISTS if the name is
+    /// taken.
     pub async fn create_access_token(
         &self,
         name: &str,
@@ -51,7 +51,6 @@ impl Client {
     }
 
     /// Like [`Client::create_access_token`], for a token that every node refuses from `expires` on, by its own clock.
-    /// Requires functional level 4.
     pub async fn create_expiring_token(
         &self,
         name: &str,
@@ -59,7 +58,6 @@ impl Client {
         certificate: Option<&[u8]>,
         expires: WallTime,
     ) -> Result<AccessToken, Refusal> {
-        self.require_level(Feature::TokenExpiry.since(), "A token that expires needs").await?;
         self.create_token(name, rights, certificate, Some(expires)).await
     }
 
@@ -178,12 +176,6 @@ impl Client {
     /// Returns the nodes' public keys by node id. Waits briefly, because a new node publishes its key shortly after it
     /// joins.
     async fn node_keys(&self) -> Result<BTreeMap<String, PublicKey>, Refusal> {
-        if !self.has_level(Version::SECOND).await? {
-            let message = "The nodes communicate without encryption until the functional level is raised, so clients cannot identify them by key";
-            return Err(
-                Refusal::new(Win32Code::ERROR_CLUSTER_UPGRADE_INCOMPLETE, message).next("quorate cluster upgrade")
-            );
-        }
         let deadline = Instant::now() + KEYS_TIMEOUT;
         loop {
             let keys: BTreeMap<String, PublicKey> = self.public_keys(SIGNING).await?.into_iter().collect();

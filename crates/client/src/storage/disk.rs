@@ -3,7 +3,7 @@
 use crate::storage::shared_volume::move_to_group;
 use crate::{Client, Object, PropertyChange, PropertyScope, ResourceView};
 use model::disk_controls::{GROW, GrowRequest};
-use model::{Refusal, ResourceState, Value, Version, Win32Code, group_type, shell_word};
+use model::{Refusal, ResourceState, Value, Win32Code, group_type, shell_word};
 use proto::client::{ControlResourceRequest, Disk, DiskPath, DisksReply, DisksRequest};
 use proto::command::Command;
 use proto::command::types::ResourceCommand;
@@ -141,7 +141,6 @@ impl Client {
 
     /// Extends an online disk or shared volume to the size of its LUNs, with every layer up to the file system.
     pub async fn grow_disk(&self, resource: &str, request: &GrowRequest) -> Result<(), Refusal> {
-        self.require_level(Version::THIRD, "Growing a disk needs").await?;
         let ResourceView { id, name, type_name, .. } = self.resource(resource).await?;
         if type_name != DISK {
             let message = format!("Resource \"{name}\" is not a {DISK}");

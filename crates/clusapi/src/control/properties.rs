@@ -35,7 +35,7 @@ answers! {
 
 fn list(call: &Call<'_>, scope: PropertyScope, selection: Selection) -> Win32Result<Output> {
     let mut views = call.query(async |client| client.properties(call.object, scope).await)?;
-    // Programs for WSFC build paths from this. The JSON of earlier releases has it empty, and stays as it is.
+    // Programs for WSFC build paths from this. The other interfaces show it empty.
     if let Some(root) = views.iter_mut().find(|view| scope == Common && view.name == "SharedVolumesRoot") {
         root.value = Some(value_to_wire(&model::SHARED_VOLUMES_ROOT.into()));
     }

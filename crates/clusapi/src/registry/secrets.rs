@@ -53,7 +53,7 @@ pub fn reveal(key: &OpenKey, name: &str, value: &mut Value) -> Win32Result<()> {
         let Some(resource) = own_resource(key).filter(|_| !IS_HIDING.get()) else { break };
         let plain =
             secret::expand(text, |name| match key.cluster.query(async |client| client.secret_value(name).await) {
-                // Below functional level 3 this is ordinary text. Otherwise the resource would not have been started.
+                // Stored text may look like a reference, and name no secret.
                 Err(Fail(Win32Code::ERROR_FILE_NOT_FOUND)) => Ok(secret::reference(name)),
                 result => result,
             })?;

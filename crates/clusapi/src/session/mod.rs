@@ -65,10 +65,9 @@ impl Cluster {
     pub fn check_installed(&self) -> Win32Result<Access> {
         let client = Client::clone(&self.client).with_request_timeout(STATUS_TIMEOUT);
         match runtime::block_on(client.status()) {
-            // Older services do not report the access.
-            Ok(status) if status.access != 0 => Ok(Access::highest(Rights::from_bits(status.access))),
+            Ok(status) => Ok(Access::highest(Rights::from_bits(status.access))),
             Err(refusal) if FINAL_ERRORS.contains(&refusal.code) => Err(refusal.into()),
-            _ => Ok(Access::All),
+            Err(_) => Ok(Access::All),
         }
     }
 

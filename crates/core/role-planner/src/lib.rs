@@ -39,7 +39,7 @@ pub struct RolePlan {
     pub group_type: u32,
     pub resiliency_period_s: Option<u32>,
     pub resources: Vec<PlannedResource>,
-    /// Common properties of the group that need functional level 3.
+    /// Further common properties of the group.
     pub properties: Vec<(&'static str, Value)>,
     /// The node checks to create, each with its settings.
     pub checks: Vec<(String, Vec<PropertyChange>)>,

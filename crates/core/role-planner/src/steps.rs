@@ -7,14 +7,11 @@ use api::command::{
 use api::node_check;
 use model::property::input::{self, Assignment};
 use model::property::{self, Access, Property};
-use model::{
-    GroupId, Guid, NodeId, ObjectKind, Refusal, ResourceId, Value, Version, Win32Code, fold, near_name, shell_word,
-};
+use model::{GroupId, Guid, NodeId, ObjectKind, Refusal, ResourceId, Value, Win32Code, fold, near_name, shell_word};
 use resource_schema::BuiltInType;
 
 /// What the steps depend on besides the plan.
 pub struct ClusterFacts {
-    pub functional_level: u32,
     /// The node on which new groups are created.
     pub owner: NodeId,
     /// The names of all nodes.
@@ -35,7 +32,7 @@ impl RolePlan {
         for plan in self.template.as_deref().into_iter().chain(self.readers.as_deref()).chain([self]) {
             let template = self.template.as_ref().and(role.groups.first()).cloned();
             let group = plan.add_group(&mut role.steps, template, cluster, new_id)?;
-            plan.add_resources(&mut role.steps, &group, cluster, new_id)?;
+            plan.add_resources(&mut role.steps, &group, new_id)?;
             role.groups.push(group);
         }
         Ok(role)
@@ -50,9 +47,6 @@ impl RolePlan {
     ) -> Result<String, Refusal> {
         if let Some(group) = &self.existing_group {
             return Ok(group.clone());
-        }
-        if let Some((name, _)) = self.properties.first() {
-            require_level(cluster, Version::THIRD.level.into(), &format!("The property {name}"))?;
         }
         for (name, settings) in &self.checks {
             add_node_check(steps, name, settings)?;
@@ -80,7 +74,6 @@ impl RolePlan {
         &self,
         steps: &mut Vec<Command>,
         group: &str,
-        cluster: &ClusterFacts,
         new_id: &mut dyn FnMut() -> Guid,
     ) -> Result<(), Refusal> {
         let mut ids = Vec::new();
@@ -90,7 +83,7 @@ impl RolePlan {
             let (name, group) = (planned.name.clone(), group.to_owned());
             if let Some(existing) = &planned.existing {
                 let resource = &existing.id;
-                takeovers.extend(planned.set_properties(resource, cluster)?);
+                takeovers.extend(planned.set_properties(resource)?);
                 takeovers.extend(
                     (existing.name != name).then(|| ResourceCommand::Rename { resource: resource.clone(), name }),
                 );
@@ -101,8 +94,6 @@ impl RolePlan {
                 ids.push(resource.clone());
                 continue;
             }
-            let level = resource_schema::find(planned.type_name).map_or(0, |known| known.level.into());
-            require_level(cluster, level, &format!("The resource type {}", planned.type_name))?;
             let id = ResourceId(new_id());
             commands.push(ResourceCommand::Create {
                 id,
@@ -111,7 +102,7 @@ impl RolePlan {
                 type_name: planned.type_name.into(),
                 separate_monitor: false,
             });
-            commands.extend(planned.set_properties(&id.to_string(), cluster)?);
+            commands.extend(planned.set_properties(&id.to_string())?);
             for node in cluster.nodes.iter().filter(|node| !self.nodes.is_empty() && !self.nodes.contains(node)) {
                 commands.push(ResourceCommand::RemovePossibleOwner { resource: id.to_string(), node: node.clone() });
             }
@@ -147,11 +138,10 @@ fn add_node_check(steps: &mut Vec<Command>, name: &str, settings: &[PropertyChan
 }
 
 impl PlannedResource {
-    fn set_properties(&self, resource: &str, cluster: &ClusterFacts) -> Result<Vec<ResourceCommand>, Refusal> {
+    fn set_properties(&self, resource: &str) -> Result<Vec<ResourceCommand>, Refusal> {
         let mut scopes = [(PropertyScope::Private, Vec::new()), (PropertyScope::Common, Vec::new())];
         for (name, inputs) in Assignment::by_name(&self.properties) {
             let (is_common, row) = self.find_property(name)?;
-            require_level(cluster, row.level, &format!("{} of {}", row.name, self.name))?;
             let value = input::parse_known(row, &inputs)?;
             property::check(row, &value)?;
             scopes[usize::from(is_common)].1.push(PropertyChange { name: name.into(), value: Some(value) });
@@ -173,12 +163,4 @@ impl PlannedResource {
                 .next(format!("quorate resource-type properties {} --private", shell_word(self.type_name)))
         })
     }
-}
-
-fn require_level(cluster: &ClusterFacts, level: u32, what: &str) -> Result<(), Refusal> {
-    if cluster.functional_level >= level {
-        return Ok(());
-    }
-    let message = format!("{what} needs functional level {level}");
-    Err(Refusal::new(Win32Code::ERROR_NOT_SUPPORTED, message).next("quorate cluster upgrade --check"))
 }

@@ -2,7 +2,7 @@
 //!
 //! The state machine stores and replicates a [`Message`]. The wording is in one table, `table.rs`, and is applied only
 //! when a message is displayed. So rewording changes no state, and replicas of different versions stay identical.
-//! Functional level 1 is the exception: it stores the formatted text.
+//! Old logs and snapshots also have messages that were stored as formatted text.
 //!
 //! To add a message, add a row with the next number to the table and write `message!(NameOfTheRow { argument, other:
 //! value })`. Logs and snapshots contain the rows, so a row is never removed and keeps its number and arguments. Its
@@ -10,7 +10,6 @@
 
 mod argument;
 mod catalogue;
-mod deprecated;
 mod redaction;
 mod refused;
 mod table;
@@ -32,8 +31,7 @@ impl Message {
         &self.0
     }
 
-    /// Creates a plain-text message, stored verbatim. Used for text from resource types, and for all messages at
-    /// functional level 1.
+    /// Creates a plain-text message, stored verbatim. Used for text from resource types.
     pub fn from_text(text: impl Into<String>) -> Message {
         MessageKind::Words { text: MessageArg::Text(text.into()) }.into()
     }
@@ -62,7 +60,7 @@ impl Message {
             | MessageKind::PropertyWasRemoved { .. }
             | MessageKind::PropertyWasRemovedFrom { .. }
             | MessageKind::PropertiesWereChanged { .. } => true,
-            // At functional level 1, messages are stored as plain text.
+            // The events of old logs and snapshots are plain text.
             MessageKind::Words { text: MessageArg::Text(text) } => {
                 text.starts_with("Property ") || text.starts_with("Properties ")
             }

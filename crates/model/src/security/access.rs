@@ -25,8 +25,7 @@ impl Rights {
     /// CLUSAPI_CHANGE_ACCESS
     pub const CHANGE: Rights = Rights(2);
     pub const ALL: Rights = Rights(3);
-    /// Reading, and starting, stopping, moving and draining. WSFC has no such right, and earlier releases take it for
-    /// [`Rights::READ`].
+    /// Reading, and starting, stopping, moving and draining. WSFC has no such right.
     pub const OPERATE: Rights = Rights(0x4001);
 
     /// Like [`Rights::contains`], but whoever may change the cluster may operate it too.

@@ -25,7 +25,7 @@ pub struct ExecuteRequest {
     #[prost(uint64, tag = "400")]
     pub asked_ms_ago: u64,
     /// Execute the command only if this is still the next event number, as returned by a plan, so that nothing has
-    /// happened since. Otherwise it is refused with ERROR_REVISION_MISMATCH. Requires functional level 2.
+    /// happened since. Otherwise it is refused with ERROR_REVISION_MISMATCH.
     #[prost(uint64, optional, tag = "760")]
     pub only_at_event: ::core::option::Option<u64>,
 }
@@ -1262,7 +1262,7 @@ pub struct EventView {
     pub account: ::prost::alloc::string::String,
     #[prost(string, tag = "441")]
     pub machine: ::prost::alloc::string::String,
-    /// The kind of event, as numbered in the manual; 0 for an event recorded at functional level 1.
+    /// The kind of event, as numbered in the manual; 0 for an event that is stored as plain text.
     #[prost(uint32, tag = "760")]
     pub number: u32,
 }
@@ -1864,7 +1864,7 @@ pub struct PeerStatus {
 }
 #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
 pub struct ControlResourceRequest {
-    /// Name or id; empty to address a resource type, which older services refuse.
+    /// Name or id; empty to address a resource type.
     #[prost(string, tag = "1")]
     pub resource: ::prost::alloc::string::String,
     #[prost(uint32, tag = "2")]

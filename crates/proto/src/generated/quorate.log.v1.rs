@@ -18,10 +18,10 @@ pub struct Entry {
     /// The client's reason for the request; empty for none.
     #[prost(string, tag = "260")]
     pub reason: ::prost::alloc::string::String,
-    /// Time since the client's first try; 0 on the first try. Absent at functional level 1.
+    /// Time since the client's first try; 0 on the first try. Absent in old logs.
     #[prost(uint64, tag = "400")]
     pub asked_ms_ago: u64,
-    /// The requester: a user's SID, and a node or an address. Absent at functional level 1.
+    /// The requester: a user's SID, and a node or an address. Absent in old logs.
     #[prost(string, tag = "440")]
     pub account: ::prost::alloc::string::String,
     #[prost(string, tag = "441")]
@@ -67,15 +67,13 @@ pub mod command {
         Vault(super::VaultCommand),
         #[prost(message, tag = "300")]
         Network(super::NetworkCommand),
-        /// From functional level 2 on.
         #[prost(message, tag = "760")]
         Planned(::prost::alloc::boxed::Box<super::Planned>),
         #[prost(message, tag = "780")]
         Transaction(super::Transaction),
     }
 }
-/// An administrator's request that is applied only if nothing has happened since it was planned. From functional level 2
-/// on.
+/// An administrator's request that is applied only if nothing has happened since it was planned.
 #[derive(Clone, PartialEq, ::prost::Message)]
 pub struct Planned {
     /// The next event number at the time of planning.
@@ -209,7 +207,6 @@ pub mod vault_command {
         Generation(Generation),
         #[prost(message, tag = "3")]
         Wrap(Wrap),
-        /// From the second functional level on.
         #[prost(message, tag = "4")]
         NodeKeys(NodeKeys),
     }
@@ -825,7 +822,7 @@ pub mod node_command {
         /// If the cluster starts with this node, nothing is brought online.
         #[prost(bool, tag = "100")]
         pub ignore_persistent_state: bool,
-        /// The node's previous incarnation ended because it lost its lease. Has an effect from functional level 3 on.
+        /// The node's previous incarnation ended because it lost its lease.
         #[prost(bool, tag = "861")]
         pub lost_lease: bool,
     }
@@ -840,7 +837,7 @@ pub mod node_command {
         /// How long the leader had not heard from the node; 0: unknown.
         #[prost(uint32, tag = "4")]
         pub silent_ms: u32,
-        /// The generation of the node that the leader waited out. From functional level 3 on.
+        /// The generation of the node that the leader waited out.
         #[prost(uint64, tag = "860")]
         pub generation: u64,
     }
@@ -885,12 +882,10 @@ pub mod node_command {
         Stopping(Stopping),
         #[prost(string, tag = "143")]
         ClearQuarantine(::prost::alloc::string::String),
-        /// From functional level 2 on.
         #[prost(string, tag = "410")]
         ConfirmOff(::prost::alloc::string::String),
         #[prost(message, tag = "300")]
         Adapters(Adapters),
-        /// From functional level 2 on.
         #[prost(message, tag = "430")]
         Compare(Compare),
         #[prost(message, tag = "431")]
@@ -901,18 +896,15 @@ pub mod node_command {
         SwitchedOff(SwitchedOff),
         #[prost(message, tag = "452")]
         RanBeside(RanBeside),
-        /// From functional level 2 on.
         #[prost(message, tag = "720")]
         Described(Described),
         #[prost(message, tag = "850")]
         MemoryCopied(MemoryCopied),
-        /// From functional level 2 on.
         #[prost(message, tag = "774")]
         MissingVolumes(MissingVolumes),
-        /// The latency of a request to the witness. From functional level 3 on.
+        /// The latency of a request to the witness.
         #[prost(uint32, tag = "860")]
         WitnessLatencyMs(u32),
-        /// From functional level 3 on.
         #[prost(message, tag = "861")]
         Rejoin(Rejoin),
         #[prost(message, tag = "862")]
@@ -923,7 +915,6 @@ pub mod node_command {
         HookFailed(HookFailure),
         #[prost(message, tag = "902")]
         Replica(Replica),
-        /// From functional level 4 on.
         #[prost(message, tag = "1000")]
         HostReport(HostReport),
         #[prost(message, tag = "1001")]
@@ -1471,7 +1462,7 @@ pub mod resource_report {
         /// Like `offline`, but another node has received the resource's complete state and continues running it.
         #[prost(message, tag = "850")]
         HandedOver(super::Nothing),
-        /// The host killed the attempt because the lease expired, and nothing of it is left. From functional level 3 on.
+        /// The host killed the attempt because the lease expired, and nothing of it is left.
         #[prost(message, tag = "860")]
         Aborted(super::Nothing),
     }
@@ -1567,7 +1558,6 @@ pub enum DownCause {
     Unspecified = 0,
     LeaseExpired = 1,
     Restarted = 2,
-    /// From functional level 3 on.
     GatesClosed = 3,
 }
 impl DownCause {

@@ -23,7 +23,6 @@ use model::GroupState;
 use model::{Hive, NodeId, fold};
 use os::Durability::Durable;
 use proto::command::types::{ResourceCommand, Transaction};
-use resource_schema::ocf::AgentName;
 use std::collections::BTreeMap;
 use std::path::{Path, PathBuf};
 
@@ -107,8 +106,7 @@ pub(super) async fn revert(session: &Session<'_>, args: Revert) -> Result<Outcom
     let number = match args.change {
         ChangeSelector::Number(number) => number,
         ChangeSelector::Last => latest_change(session).await?.ok_or_else(|| {
-            let message = "No changes are recorded; the cluster records them only at functional level 2 or higher";
-            Failure::refused(Win32Code::ERROR_FILE_NOT_FOUND, message).next("quorate cluster upgrade --check")
+            Failure::refused(Win32Code::ERROR_FILE_NOT_FOUND, "No changes are recorded").next("quorate history")
         })?,
     };
     let source = Source::Change(number);
@@ -130,7 +128,7 @@ async fn latest_change(session: &Session<'_>) -> Result<Option<u64>, Failure> {
 }
 
 /// Returns the history by command, or request by request if `number` is one of a command's earlier requests. Programs
-/// and older releases show those numbers.
+/// show those numbers.
 async fn history_with(session: &Session<'_>, number: u64) -> Result<Vec<Change>, Refusal> {
     let commands = session.client.history(0).await?;
     if commands.iter().any(|change| change.number == number) {
@@ -411,19 +409,8 @@ async fn check_transaction(
     plan: &ApplyPlan,
     steps: Vec<Command>,
 ) -> Result<Outcome, Failure> {
-    let is_agent = |step: &PlannedCommand| match &step.command {
-        Command::Resource(ResourceCommand::Create { type_name, .. }) => AgentName::is_agent_type(type_name),
-        _ => false,
-    };
     let command = Command::Transaction(Transaction { steps, seen: None });
-    match session.client.check(&command).await {
-        // An earlier release does not know the resource type of an OCF agent before its first use.
-        Err(refusal)
-            if refusal.code == Win32Code::ERROR_CLUSTER_RESOURCE_TYPE_NOT_FOUND
-                && refusal.step().and_then(|step| plan.steps.get(step)).is_some_and(is_agent) => {}
-        Err(refusal) => return Err(source.explain_refusal(session, plan, refusal)),
-        Ok(_) => {}
-    }
+    session.client.check(&command).await.map_err(|refusal| source.explain_refusal(session, plan, refusal))?;
     let view = ConfigurationView::new(
         "Nothing was changed; run without --dry-run to apply this",
         &plan.changes,

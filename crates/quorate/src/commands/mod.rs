@@ -187,11 +187,6 @@ fn new_id() -> Guid {
     Guid(uuid::Uuid::new_v4().into_bytes())
 }
 
-pub(crate) fn level_too_low(what: &str, level: u32) -> Failure {
-    let message = format!("{what} needs functional level {level}");
-    Failure::refused(Win32Code::ERROR_NOT_SUPPORTED, message).next("quorate cluster upgrade --check")
-}
-
 /// Result of a request that changes something. Most return `()`, which means that the change is complete.
 pub(crate) trait IntoReply {
     fn into_reply(self) -> Reply;

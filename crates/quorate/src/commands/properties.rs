@@ -40,12 +40,7 @@ pub(super) async fn apply_changes(
     parts: ScopedChanges,
     message: String,
 ) -> Result<Outcome, Failure> {
-    let steps = commands(object, parts);
-    // Level 1 has no transactions.
-    for step in steps.iter().skip(1) {
-        session.client.check(step).await?;
-    }
-    session.apply_change(session.client.execute_all(steps), message).await
+    session.apply_change(session.client.execute_all(commands(object, parts)), message).await
 }
 
 pub(super) fn commands(object: Object<'_>, parts: ScopedChanges) -> Vec<Command> {

@@ -5,7 +5,7 @@ use crate::exit_status::Failure;
 use crate::shell::shell_word;
 use client::{Client, Command, GroupView, PropertyChange, PropertyScope};
 use model::GroupState;
-use model::{GroupId, NodeId, Refusal, ResourceId, Value, Version, Win32Code};
+use model::{GroupId, NodeId, Refusal, ResourceId, Value, Win32Code};
 use proto::command::types::{GroupCommand, ResourceCommand};
 use std::path::Path;
 use std::time::Duration;
@@ -32,7 +32,7 @@ pub(super) async fn ensure(client: &Client, cluster: &DevCluster, program: &Path
     let created = match client.resource(&demo.resource).await {
         Ok(_) => false,
         Err(refusal) if refusal.code == Win32Code::ERROR_RESOURCE_NOT_FOUND => {
-            steps.extend(resource_steps(client, cluster).await?);
+            steps.extend(resource_steps(cluster)?);
             true
         }
         Err(refusal) => return Err(refusal.into()),
@@ -70,7 +70,7 @@ async fn group_steps(client: &Client, cluster: &DevCluster) -> Result<Vec<Comman
         .into())
 }
 
-async fn resource_steps(client: &Client, cluster: &DevCluster) -> Result<Vec<Command>, Refusal> {
+fn resource_steps(cluster: &DevCluster) -> Result<Vec<Command>, Refusal> {
     let id = ResourceId(cluster.demo.resource.parse().map_err(|_| invalid_id(&cluster.demo.resource))?);
     let create = ResourceCommand::Create {
         id,
@@ -79,17 +79,11 @@ async fn resource_steps(client: &Client, cluster: &DevCluster) -> Result<Vec<Com
         type_name: RESOURCE_TYPE.to_owned(),
         separate_monitor: false,
     };
-    let mut steps = vec![Command::Resource(create)];
-    if client.cluster().await?.functional_level >= Version::THIRD.level.into() {
-        // All nodes share this machine, so a frozen server would keep its port from the next owner.
-        let (resource, changes) = (cluster.demo.resource.clone(), vec![change("Freezable", Value::Dword(0))]);
-        steps.push(Command::Resource(ResourceCommand::SetProperties {
-            resource,
-            scope: PropertyScope::Common,
-            changes,
-        }));
-    }
-    Ok(steps)
+    // All nodes share this machine, so a frozen server would keep its port from the next owner.
+    let (resource, changes) = (cluster.demo.resource.clone(), vec![change("Freezable", Value::Dword(0))]);
+    Ok([create, ResourceCommand::SetProperties { resource, scope: PropertyScope::Common, changes }]
+        .map(Command::Resource)
+        .into())
 }
 
 fn change(name: &str, value: Value) -> PropertyChange {

@@ -38,7 +38,7 @@ pub(crate) struct DevNode {
     pub(crate) socket: PathBuf,
     /// TCP and UDP port on 127.0.0.1.
     pub(crate) peer_port: u16,
-    /// Port for metrics. Absent in files written by earlier versions.
+    /// Port for metrics. A node without one gets it at its next start.
     #[serde(default)]
     pub(crate) web_port: Option<u16>,
 }

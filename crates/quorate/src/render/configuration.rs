@@ -62,8 +62,7 @@ pub(crate) fn configuration_page(view: &ConfigurationView) -> String {
 
 pub(crate) fn history_page(page: &Page, changes: &[ChangeView]) -> String {
     if changes.is_empty() {
-        return "No changes. They are recorded only at functional level 2 or higher; see `quorate cluster show`.\n"
-            .to_owned();
+        return "No changes.\n".to_owned();
     }
     let columns = [Column::fixed("CHANGE"), Column::fixed("TIME (UTC)"), Column::name("WHO"), Column::name("WHAT")];
     table(page, &columns, &changes.iter().map(row).collect::<Vec<_>>())

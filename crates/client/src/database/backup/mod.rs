@@ -18,7 +18,7 @@ use application_data::RestorePlan;
 use model::fold::fold;
 use model::hive::Key;
 use model::security::part;
-use model::{Guid, Hive, NodeId, Refusal, Version, Win32Code};
+use model::{Guid, Hive, NodeId, Refusal, Win32Code};
 use prost::Message;
 use proto::backup::{Backup, decode_backup};
 use proto::client::BackupRequest;
@@ -67,7 +67,7 @@ impl Client {
     /// - ERROR_INVALID_STATE: objects were created or deleted since the backup, and `force` is not set.
     /// - ERROR_OBJECT_ALREADY_EXISTS: another object now has the name of a deleted one.
     ///
-    /// From functional level 3 on, the configuration is restored in one transaction, unless it is too large for one.
+    /// The configuration is restored in one transaction, unless it is too large for one.
     /// A restore that fails later can be repeated.
     pub async fn restore(&self, file: &[u8], force: bool) -> Result<Restored, Refusal> {
         let (mut target, current) = (parse_backup(file)?, parse_backup(&self.backup().await?)?);
@@ -106,12 +106,10 @@ impl Client {
     }
 
     async fn execute_restore_steps(&self, steps: Vec<Command>) -> Result<(), Refusal> {
-        // Below level 3, a transaction cannot contain records.
-        let steps_max = if self.has_level(Version::THIRD).await? { TRANSACTION_STEPS_MAX } else { 1 };
         let (mut transaction, mut bytes) = (Vec::new(), 0);
         for step in steps {
             let size = command_to_wire(&step).encoded_len();
-            if transaction.len() == steps_max || bytes + size > proto::MESSAGE_BYTES_MAX / 2 {
+            if transaction.len() == TRANSACTION_STEPS_MAX || bytes + size > proto::MESSAGE_BYTES_MAX / 2 {
                 self.execute_all(std::mem::take(&mut transaction)).await?;
                 bytes = 0;
             }

@@ -4,12 +4,11 @@ use super::{Builder, FileObject};
 use crate::error::ConfigFileError;
 use crate::file_format::{self, FieldType, Fields, field};
 use crate::properties::ExpectedType;
+use crate::value;
 use crate::yaml_parser::{Key, Node};
-use crate::{stored, value};
-use api::keys::FUNCTIONAL_LEVEL;
 use api::node_check::{self, CheckReference, GROUP_CHECKS, InvalidCheck, NODE_CHECKS, NodeCheck, PROBES, SETTINGS};
+use model::Value;
 use model::name::shorten;
-use model::{Value, Version};
 
 impl Builder<'_> {
     pub(super) fn node_checks(
@@ -18,18 +17,14 @@ impl Builder<'_> {
         groups: &[FileObject<'_>],
         is_whole_cluster: bool,
     ) -> Result<(), ConfigFileError> {
-        let has_level = stored::number(self.current.root(), FUNCTIONAL_LEVEL) >= Version::THIRD.level.into();
         if let Some(section) = file.get("nodeChecks") {
             let entries = file_format::named_entries(section, "nodeChecks")?;
-            if !has_level && !entries.is_empty() {
-                return Err(ConfigFileError::new(section.position, "node checks need functional level 3"));
-            }
             entries.iter().try_for_each(|(name, settings)| self.node_check(name, settings))?;
             if is_whole_cluster {
                 self.prune_records(NODE_CHECKS, entries);
             }
         }
-        groups.iter().filter(|_| has_level).try_for_each(|group| self.check_references(group))
+        groups.iter().try_for_each(|group| self.check_references(group))
     }
 
     fn node_check(&mut self, name: &Key, settings: &Node) -> Result<(), ConfigFileError> {

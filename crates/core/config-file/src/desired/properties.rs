@@ -4,10 +4,10 @@ use super::{Builder, FileObject};
 use crate::error::ConfigFileError;
 use crate::file_format;
 use crate::properties::{ExpectedType, PropertySchema, ResolvedProperty};
+use crate::value;
 use crate::yaml_parser::{Key, Node};
-use crate::{stored, value};
 use api::command::PropertyScope;
-use api::keys::{FUNCTIONAL_LEVEL, PARAMETERS};
+use api::keys::PARAMETERS;
 use model::fold::{Folded, fold};
 use model::hive::join;
 use model::name::shorten;
@@ -65,15 +65,6 @@ impl Builder<'_> {
         let is_default = value.as_ref().is_none_or(|value| schema.is_default(resolved, value));
         if current.is_none() && is_default {
             return Ok(());
-        }
-        let level = stored::number(self.current.root(), FUNCTIONAL_LEVEL);
-        if let (PropertyScope::Common, ExpectedType::Row(row)) = (resolved.scope, resolved.expected)
-            && (1..row.level).contains(&level)
-            && current.is_none()
-        {
-            let message =
-                format!("{} needs functional level {}; `quorate cluster upgrade` raises it", row.name, row.level);
-            return Err(ConfigFileError::new(node.position, message));
         }
         self.set(&path, &resolved.name, value, node.position)
     }

@@ -1,5 +1,5 @@
-//! Applies the alerts and checkpoints of a file. Files of earlier releases have neither, so they are pruned only where
-//! the file has the key for them.
+//! Applies the alerts and checkpoints of a file. They are pruned only where the file has the key for them, so that a
+//! file without it deletes nothing.
 
 use super::{Builder, FileObject, NOW};
 use crate::error::{ConfigFileError, Position};
@@ -7,11 +7,10 @@ use crate::file_format::{self, ALERT, ALERT_VALUES, Field, FieldType, Fields};
 use crate::stored;
 use crate::yaml_parser::{Key, Node};
 use api::alert::{self, ALERTS, Alert};
-use api::keys::{FILE_CHECKPOINTS, FUNCTIONAL_LEVEL, REGISTRY_CHECKPOINTS};
-use api::record::changed_records;
+use api::keys::{FILE_CHECKPOINTS, REGISTRY_CHECKPOINTS};
 use model::fold::equals;
 use model::hive::join;
-use model::{Value, Version, name};
+use model::{Value, name};
 use std::sync::Arc;
 
 impl Builder<'_> {
@@ -21,16 +20,9 @@ impl Builder<'_> {
         mut resources: impl Iterator<Item = &'f FileObject<'f>>,
         is_whole_cluster: bool,
     ) -> Result<(), ConfigFileError> {
-        let without = self.hive.clone();
         resources.try_for_each(|resource| self.checkpoints(resource))?;
         if let Some(node) = file.get("alerts") {
             self.alerts(node, is_whole_cluster)?;
-        }
-        if stored::number(self.current.root(), FUNCTIONAL_LEVEL) < Version::THIRD.level.into()
-            && !changed_records(&without, &self.hive).is_empty()
-        {
-            self.warnings.push("alerts and checkpoints are skipped below functional level 3".into());
-            self.hive = without;
         }
         Ok(())
     }

@@ -120,7 +120,7 @@ async fn service_log(client: &Client, node: &str) -> Result<String, Failure> {
         .await?
     {
         reply if reply.code == 0 => Ok(String::from_utf8_lossy(&reply.output).into_owned()),
-        reply => Err(Failure::refused(Win32Code(reply.code), "the node is down, or runs an earlier release")),
+        reply => Err(Failure::refused(Win32Code(reply.code), "the node is down")),
     }
 }
 

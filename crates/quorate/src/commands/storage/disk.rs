@@ -2,7 +2,6 @@
 
 use super::super::Session;
 use crate::args::storage::disk::{DiskCommand as Arguments, NewDisk, NewSize};
-use crate::commands::level_too_low;
 use crate::exit_status::Failure;
 use crate::outcome::Outcome;
 use crate::render;
@@ -10,14 +9,13 @@ use crate::view::{DiskView, ResourceView};
 use crate::wait::{self, ResourceGoal};
 use client::{Disk, DiskLayers, DiskPurpose, DisksReply, GrowRequest, Refusal, Reply, find_disk};
 use model::disk_controls::RESOLVE_PATH;
-use model::{ResourceState, Version, Win32Code};
+use model::{ResourceState, Win32Code};
 use proto::client::ControlResourceRequest;
 use resource_schema::PHYSICAL_DISK;
 use std::collections::BTreeSet;
 use std::path::Path;
 
-/// The kinds of content that `quorate disk list` shows for LVM and LUKS.
-const LVM: &str = "LVM2_member";
+/// The kind of content that `quorate disk list` shows for LUKS.
 const LUKS: &str = "crypto_LUKS";
 
 pub(crate) async fn run(session: &Session<'_>, command: Arguments) -> Result<Outcome, Failure> {
@@ -188,10 +186,6 @@ async fn is_idle(session: &Session<'_>, resource: &str) -> Result<bool, Failure>
 /// Adds the available disks to Available Storage. They stay offline and thus unreserved, since a machine outside the
 /// cluster may be using one.
 pub(crate) async fn fill_available_storage(session: &Session<'_>) -> Result<(), Failure> {
-    // The type does not exist below functional level 2.
-    if session.client.resource_type(PHYSICAL_DISK).await.is_err() {
-        return Ok(());
-    }
     let mut disks = session.client.disks().await?.disks;
     disks.retain(|disk| disk.resource.is_empty());
     for disk in available_disks(session, disks).await? {
@@ -230,7 +224,7 @@ async fn create(session: &Session<'_>, disk: &Disk, new: NewDisk) -> Result<Stri
     let mut layers = DiskLayers::default();
     layers.luks_secret = new.luks_secret;
     (layers.logical_volumes, layers.additional_disks) = (new.logical_volume, new.additional_disk);
-    check_layers(session, disk, &layers, !new.mount.is_empty()).await?;
+    check_layers(disk, &layers, !new.mount.is_empty())?;
     let is_assigned =
         new.group.is_some() || new.name.is_some() || !new.mount.is_empty() || layers != DiskLayers::default();
     let (id, without_reservations) = (disk.id.clone(), disk.takes_reservations == Some(false));
@@ -268,22 +262,9 @@ async fn check_mount_points(session: &Session<'_>, disk: &Disk, mounts: &[String
     Ok(())
 }
 
-/// Rejects LVM and LUKS that the cluster could not open. With other content beside them, they may not be meant.
-async fn check_layers(
-    session: &Session<'_>,
-    disk: &Disk,
-    layers: &DiskLayers,
-    is_mounted: bool,
-) -> Result<(), Failure> {
-    let has_only =
-        |kinds: &[&str]| is_mounted && disk.file_systems.iter().all(|found| kinds.contains(&found.kind.as_str()));
-    let level = Version::THIRD.level.into();
-    if (has_only(&[LVM, LUKS]) || *layers != DiskLayers::default())
-        && session.client.cluster().await?.functional_level < level
-    {
-        return Err(level_too_low("A disk with LVM or LUKS", level));
-    }
-    if has_only(&[LUKS]) && layers.luks_secret.is_none() {
+/// Rejects LUKS that the cluster could not open. With other content beside it, it may not be meant.
+fn check_layers(disk: &Disk, layers: &DiskLayers, is_mounted: bool) -> Result<(), Failure> {
+    if is_mounted && disk.file_systems.iter().all(|found| found.kind == LUKS) && layers.luks_secret.is_none() {
         let message = "The disk is encrypted: store its passphrase as a secret, and name that with --luks-secret";
         return Err(Failure::refused(Win32Code::ERROR_INVALID_PARAMETER, message).next("quorate secret set luks"));
     }

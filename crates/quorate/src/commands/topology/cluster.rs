@@ -3,7 +3,6 @@
 use super::super::Session;
 use crate::args::topology::cluster::ClusterCommand as Arguments;
 use crate::args::workloads::resource::MaintenanceMode;
-use crate::commands::level_too_low;
 use crate::commands::properties;
 use crate::exit_status::Failure;
 use crate::outcome::Outcome;
@@ -14,7 +13,7 @@ use crate::wait;
 use client::PropertyScope;
 use client::lifecycle::{Course, Phase, Severity, Step, StepKind};
 use client::{Object, Reply};
-use model::{Value, Version};
+use model::Value;
 use os::Durability::Durable;
 use std::path::Path;
 
@@ -105,9 +104,6 @@ async fn rebuild(
 }
 
 async fn maintenance(session: &Session<'_>, on: bool) -> Result<Outcome, Failure> {
-    if session.client.cluster().await?.functional_level < Version::THIRD.level.into() {
-        return Err(level_too_low("Maintenance mode for the cluster", Version::THIRD.level.into()));
-    }
     let set = session.client.set_property(
         Object::Cluster,
         PropertyScope::Common,

@@ -246,7 +246,7 @@ async fn drain(session: &Session<'_>, node: String, options: DrainOptions) -> Re
             group.name, group.state
         ));
     }
-    // Older releases have no replicas, and `status` has these problems too.
+    // The drain has succeeded even if this fails, and `status` has these problems too.
     let replicas = session.client.replicas().await.unwrap_or_default();
     for replica in replicas.iter().filter(|it| it.node == view.name && !it.problem.is_empty()) {
         session.output.warn(&format!("{} on {}: {}", replica.resource, replica.node, replica.problem));
@@ -264,7 +264,7 @@ async fn announce_drain(
     /// The events about an unfit target and an interrupted task.
     const SIDE_EFFECTS: [u32; 2] = [1030, 1031];
     let trial = session.client.clone().planning();
-    // The drain itself reports a refusal, and the first release has no dry runs.
+    // The drain itself reports a refusal.
     let plan = match trial.drain_node(node, options.target.as_deref(), flags).await {
         Ok(_) => trial.plan().await,
         Err(refusal) if refusal.code == Win32Code::ERROR_TIMEOUT => Err(refusal),

@@ -7,24 +7,19 @@ use crate::render;
 use crate::view::{ClusterView, UpgradePlanView};
 use api::keys::MAINTENANCE_MODE;
 use client::{Client, Object, PropertyScope};
+use model::Refusal;
 use model::flags::DrainFlags;
 use model::level::RESOURCE_HOST_CHECK;
-use model::{Refusal, Win32Code};
 
 /// Lists what is left of an upgrade. Most of that happens outside the cluster's state, so it is no dry run.
 pub(crate) async fn plan(client: &Client) -> Result<Outcome, Failure> {
     let (cluster, nodes) = (client.cluster().await?, client.nodes().await?);
-    let findings = match client.validate().await {
-        // The plan says that old services check nothing.
-        Err(refusal) if refusal.code == Win32Code::ERROR_CALL_NOT_IMPLEMENTED => Vec::new(),
-        findings => findings?,
-    };
-    // A dry run needs only read access, but the first release has none.
-    let can_plan = nodes.iter().any(|node| node.is_local && node.highest_version != "1");
-    let obstacle = if can_plan { client.clone().planning().check_upgrade().await.err() } else { None };
+    let findings = client.validate().await?;
+    // A dry run needs only read access.
+    let obstacle = client.clone().planning().check_upgrade().await.err();
     let mut view = UpgradePlanView::new(&cluster, &nodes, &findings, obstacle.as_ref());
     let (drained, groups) = (view.drained_nodes(), client.groups().await?);
-    for node in drained.iter().filter(|_| can_plan) {
+    for node in &drained {
         view.warnings.extend(
             drain_warning(client, node)
                 .await

@@ -1,12 +1,11 @@
 //! Implements `quorate cluster watchdog`.
 
 use super::super::Session;
-use crate::commands::level_too_low;
 use crate::exit_status::Failure;
 use crate::outcome::Outcome;
 use client::{NodeState, Object, PropertyScope, Reply};
 use model::watchdog::{CHECK, HYPERVISOR_CHECK, TIMEOUT_PROPERTY};
-use model::{Feature, Refusal, Value, Win32Code};
+use model::{Refusal, Value, Win32Code};
 use proto::client::{Finding, Severity};
 use std::time::Duration;
 use tokio::time::{Instant, sleep};
@@ -41,10 +40,6 @@ pub(super) async fn is_on(session: &Session<'_>) -> Result<bool, Refusal> {
 }
 
 async fn set_timeout(session: &Session<'_>, seconds: u32) -> Result<Reply, Failure> {
-    let level = Feature::WatchdogFencing.since().level.into();
-    if session.client.cluster().await?.functional_level < level {
-        return Err(level_too_low("Watchdog fencing", level));
-    }
     let value = Some(Value::Dword(seconds));
     Ok(session.client.set_property(Object::Cluster, PropertyScope::Common, TIMEOUT_PROPERTY, value).await?)
 }

@@ -14,8 +14,8 @@ use api::https::CHECK;
 use client::role::{Address, Assignment};
 use client::{HttpsSettings, Object, PropertyScope, Reply};
 use jiff::Timestamp;
+use model::Win32Code;
 use model::flags::OfflineResourceFlags;
-use model::{Version, Win32Code};
 use role_planner::address_resource;
 use serde::Serialize;
 use service::certificates::{CertificateError, Identity, inspect};
@@ -37,10 +37,7 @@ struct HttpsView {
 }
 
 pub(super) async fn enable(session: &Session<'_>, args: Enable) -> Result<Outcome, Failure> {
-    let (cluster, level) = (session.client.cluster().await?, Version::THIRD.level.into());
-    if cluster.functional_level < level {
-        return Err(crate::commands::level_too_low("HTTPS", level));
-    }
+    let cluster = session.client.cluster().await?;
     let before = session.client.https_settings().await?;
     let settings = new_settings(before.clone(), &args, &cluster.name)?;
     if let Some(address) = args.address {

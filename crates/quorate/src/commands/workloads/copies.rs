@@ -10,7 +10,7 @@ use api::copies::{COPIES, copy_name};
 use client::{Object, PropertyScope};
 use model::Value;
 
-/// Returns a common property of a group, or `None` if the functional level does not have it.
+/// Returns a common property of a group.
 pub(super) async fn group_property(session: &Session<'_>, group: &str, name: &str) -> Result<Option<Value>, Failure> {
     let mut properties = session.client.properties(Object::Group(group), PropertyScope::Common).await?.into_iter();
     Ok(properties.find(|it| it.name == name).and_then(|it| DecodedProperty::new(it).value))

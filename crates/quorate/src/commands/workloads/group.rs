@@ -14,7 +14,7 @@ use api::node_check::GROUP_CHECKS;
 use client::ObjectKind;
 use client::{Command, Object, PropertyChange, PropertyScope, Reply};
 use model::flags::{MoveFlags, OfflineGroupFlags, OfflineResourceFlags, OnlineGroupFlags};
-use model::{NodeId, Refusal, ResourceState, Value, Version, Win32Code};
+use model::{NodeId, Refusal, ResourceState, Value, Win32Code};
 use proto::command::types::ResourceCommand;
 use std::collections::BTreeSet;
 use tokio::task::JoinSet;
@@ -72,8 +72,8 @@ pub(crate) async fn show(session: &Session<'_>, name: &str) -> Result<Outcome, F
     let group = GroupView::from(session.client.group(name).await?);
     let resources = session.client.resources_of(&group.id).await?.into_iter();
     let resource_details = resources.map(ResourceView::from).collect();
-    let forbidden_nodes = list_property(session, &group.id, FORBIDDEN_NODES).await?.unwrap_or_default();
-    let node_checks = list_property(session, &group.id, GROUP_CHECKS).await?.unwrap_or_default();
+    let forbidden_nodes = list_property(session, &group.id, FORBIDDEN_NODES).await?;
+    let node_checks = list_property(session, &group.id, GROUP_CHECKS).await?;
     let copies = copies::of_group(session, &group).await?;
     let view = GroupDetailView { group, resource_details, forbidden_nodes, node_checks, copies };
     Ok(Outcome::new(view, |view, page| render::group_page(page, view)))
@@ -111,10 +111,8 @@ async fn restart(session: &Session<'_>, group: &str) -> Result<Outcome, Failure>
         client.resources_of(group).await?.into_iter().partition(|resource| resource.state() == ResourceState::Offline);
     // Nothing is stopped that could not be started again, as on a paused node.
     let trial = client.clone().planning();
-    if client.cluster().await?.functional_level >= Version::SECOND.level.into() {
-        trial.offline_group(group).await?;
-        trial.online_group(group, None).await?;
-    }
+    trial.offline_group(group).await?;
+    trial.online_group(group, None).await?;
     drop(offline(&waiting, group, false).await?);
     let start = async {
         if stopped.is_empty() || running.is_empty() {
@@ -251,33 +249,27 @@ async fn pin(session: &Session<'_>, group: &str, pinned: bool) -> Result<Outcome
     session.apply_change(set, format!("Group {group} {sentence}")).await
 }
 
-/// Returns `None` below functional level 3, where a group has no such list.
-async fn list_property(session: &Session<'_>, group: &str, name: &str) -> Result<Option<Vec<String>>, Failure> {
-    Ok(copies::group_property(session, group, name).await?.map(|value| value.texts().to_vec()))
+async fn list_property(session: &Session<'_>, group: &str, name: &str) -> Result<Vec<String>, Failure> {
+    Ok(copies::group_property(session, group, name).await?.map(|value| value.texts().to_vec()).unwrap_or_default())
 }
 
 async fn set_allowed(session: &Session<'_>, group: &str, nodes: &[String], allowed: bool) -> Result<Outcome, Failure> {
-    let (client, forbidden) = (&session.client, list_property(session, group, FORBIDDEN_NODES).await?);
+    let (client, mut names) = (&session.client, list_property(session, group, FORBIDDEN_NODES).await?);
     let mut steps = Vec::new();
-    // A ban from a lower functional level is in the possible owners of the resources.
-    if forbidden.is_none() || allowed && !client.resources_of(group).await?.is_empty() {
-        steps = commands_for_resources(session, group, nodes, |resource, node| match allowed {
-            true => ResourceCommand::AddPossibleOwner { resource, node: node.clone() },
-            false => ResourceCommand::RemovePossibleOwner { resource, node: node.clone() },
-        })
-        .await?;
+    // The possible owners of its resources can also keep a group off a node.
+    if allowed && !client.resources_of(group).await?.is_empty() {
+        let add = |resource, node: &String| ResourceCommand::AddPossibleOwner { resource, node: node.clone() };
+        steps = commands_for_resources(session, group, nodes, add).await?;
     }
-    if let Some(mut names) = forbidden {
-        for node in nodes {
-            let node = client.node(node).await?;
-            names.retain(|name| !name.eq_ignore_ascii_case(&node.name) && *name != node.id.to_string());
-            names.extend((!allowed).then_some(node.name));
-        }
-        names.sort();
-        let value = (!names.is_empty()).then_some(Value::MultiSz(names));
-        let changes = vec![PropertyChange { name: FORBIDDEN_NODES.into(), value }];
-        steps.push(Object::Group(group).set_properties_command(PropertyScope::Common, changes));
+    for node in nodes {
+        let node = client.node(node).await?;
+        names.retain(|name| !name.eq_ignore_ascii_case(&node.name) && *name != node.id.to_string());
+        names.extend((!allowed).then_some(node.name));
     }
+    names.sort();
+    let value = (!names.is_empty()).then_some(Value::MultiSz(names));
+    let changes = vec![PropertyChange { name: FORBIDDEN_NODES.into(), value }];
+    steps.push(Object::Group(group).set_properties_command(PropertyScope::Common, changes));
     client.execute_all(steps).await?;
     let may = if allowed { "may run" } else { "may no longer run" };
     Ok(Outcome::done(Reply::Done, format!("Group {group} {may} on {}", nodes.join(", "))))
@@ -305,11 +297,6 @@ async fn commands_for_resources<T>(
         match client.check(&command).await {
             Ok(_) => commands.push(command),
             Err(refusal) if refusal.code == Win32Code::ERROR_OBJECT_ALREADY_EXISTS => {}
-            // If the node exists, this code means that it is already not a possible owner.
-            Err(refusal) if refusal.code == Win32Code::ERROR_CLUSTER_NODE_NOT_FOUND => match &command {
-                Command::Resource(ResourceCommand::RemovePossibleOwner { node, .. }) => drop(client.node(node).await?),
-                _ => return Err(refusal.into()),
-            },
             Err(refusal) => return Err(refusal.into()),
         }
     }

@@ -89,9 +89,6 @@ async fn create(
     properties: Vec<Assignment>,
 ) -> Result<Outcome, Failure> {
     let client = &session.client;
-    if client.cluster().await?.functional_level < TYPE.level.into() {
-        return Err(crate::commands::level_too_low("A task", TYPE.level.into()));
-    }
     let (owner, mut steps) = match &group {
         Some(group) => (client.group(group).await?.id, Vec::new()),
         None => {

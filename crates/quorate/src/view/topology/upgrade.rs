@@ -120,8 +120,7 @@ impl UpgradePlanView {
         let has = |check: &str| findings.iter().any(|it| it.node == name && it.check == check);
         let is_old = highest_level(node).is_some_and(|level| level < self.target_level)
             || !node.version.is_empty() && numbers(&node.version) < numbers(&self.version);
-        // The first release does not answer a validation.
-        if has(REACHABLE_CHECK) && highest_level(node) != Some(1) || node.state != "Up" && !is_paused {
+        if has(REACHABLE_CHECK) || node.state != "Up" && !is_paused {
             let text = format!(
                 "On {name}, which does not answer, start the service; if that fails, see `journalctl -u quorate`:"
             );
@@ -213,13 +212,6 @@ mod tests {
     }
 
     #[test]
-    fn only_the_first_release_may_be_silent() {
-        let first_step =
-            |level| steps(level, &[node("n1", "Up", "0.1.0", level)], &[("n1", REACHABLE_CHECK)]).remove(0);
-        assert_eq!([1, 2, 3].map(first_step), ["Install n1", "Start n1", "Start n1"]);
-    }
-
-    #[test]
     fn failed_check_is_a_step_in_a_mixed_cluster() {
         let nodes = [node("n1", "Up", PRODUCT_VERSION, LEVEL), node("n2", "Up", "0.1.0", LEVEL - 1)];
         let is_step = |code| {
@@ -240,7 +232,7 @@ mod tests {
 
     #[test]
     fn only_node_is_not_drained() {
-        let plan = UpgradePlanView::new(&ClusterView::default(), &[node("n1", "Up", "0.1.0", 1)], &[], None);
+        let plan = UpgradePlanView::new(&ClusterView::default(), &[node("n1", "Up", "0.1.0", LEVEL - 1)], &[], None);
         assert_eq!(plan.steps[1].commands, [RESTART]);
     }
 
