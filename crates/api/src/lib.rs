@@ -15,7 +15,6 @@ pub mod keys;
 pub mod name_server;
 pub mod new_ids;
 pub mod node_check;
-mod operation;
 pub mod record;
 pub mod rolling_update;
 pub mod sealed;
