@@ -8,7 +8,7 @@ mod report;
 mod soak;
 
 use clap::{Parser, ValueEnum};
-use client::{BatchStep, Client, Command};
+use client::{BatchStep, Client};
 use cluster::{Cluster, Failure, NODES};
 use model::Value;
 use report::Results;
@@ -148,7 +148,7 @@ async fn restart(cluster: &mut Cluster, arguments: &Arguments, results: &mut Res
         steps.extend(
             numbers.map(|number| BatchStep::SetValue { name: format!("value {number}"), value: value(number) }),
         );
-        others.execute(&Command::Registry(registry_batch(steps))).await?;
+        others.batch("", steps).await?;
     }
     let mb = (arguments.values * VALUE_BYTES) as f64 / f64::from(1 << 20);
     eprintln!("{mb:.0} MB in {} values written in {:.1} s", arguments.values, begun.elapsed().as_secs_f64());
@@ -189,8 +189,4 @@ async fn restart(cluster: &mut Cluster, arguments: &Arguments, results: &mut Res
         results.add(&format!("{size}: all nodes restart, all members"), "s", None, begun.elapsed().as_secs_f64());
     }
     Ok(())
-}
-
-fn registry_batch(steps: Vec<BatchStep>) -> proto::command::types::RegistryCommand {
-    proto::command::types::RegistryCommand::Batch { root: String::new(), steps }
 }

@@ -146,6 +146,7 @@ impl UpdateRun {
     }
 
     /// Returns the command that stores the run, unless somebody else has written it since `revision`.
+    #[doc(hidden)]
     pub fn store_command(&self) -> Command {
         let is_unchanged = match self.revision {
             0 => BatchStep::ValueNotExists { name: REVISION.into() },

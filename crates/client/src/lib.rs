@@ -3,6 +3,7 @@
 //!
 //! Start with [`Cluster`], which leads to its [`Group`]s, [`Resource`]s and [`Node`]s. The lower-level [`Client`] has
 //! the complete API and addresses objects by name or id. An [`Endpoint`] selects the cluster to connect to.
+//! A [`Transaction`] makes several changes as one.
 //!
 //! Errors are [`model::Refusal`]s: a WSFC error code, a one-sentence message, and the command to try next. Each command
 //! carries a request id, so the client can retry after a lost connection without executing it twice. A refusal means
@@ -19,6 +20,8 @@ mod monitoring;
 mod nodes;
 mod objects;
 mod query;
+#[doc(hidden)]
+pub mod raw;
 mod request;
 pub mod role;
 mod security;
@@ -47,6 +50,7 @@ pub use objects::{Cluster, Group, Node, NotificationStream, Resource, properties
 pub use query::items::{Items, ItemsQuery};
 pub use query::{EventsQuery, ReadResult};
 pub use request::action::merge_changes;
+pub use request::builder::Transaction;
 pub use security::access::{account_name, account_sid};
 pub use security::encryption::CryptContainer;
 pub use security::secret::SecretInfo;
@@ -64,7 +68,9 @@ pub use model::security::access::{
     AccessList, Change as AccessChange, Entry as AccessEntry, Kind as AccessKind, Rights,
 };
 pub use model::security::sid::{Account, Sid};
-pub use model::{GroupState, NodeState, Refusal, ResourceState, Value, Win32Code};
+pub use model::{
+    AffinityType, FaultDomainType, GroupState, NodeId, NodeState, Refusal, ResourceState, Value, Win32Code,
+};
 /// Command replies, object kinds and records of registry batches.
 pub use proto::answer::{BatchRecord, ObjectKind, Reply};
 /// Types for queries and their results.
@@ -79,7 +85,6 @@ pub use proto::client::{Disk, DiskPath, DisksReply, FileSystem, MissingNode, Vol
 pub use proto::client::{ExplanationView, LossView, PlanView, PlannedGroupView, PlannedResourceView, StatementView};
 pub use proto::client::{NodeCheckResult, NodeCheckView, ReplicaView};
 pub use proto::client::{OnlinePeriod, SearchMatch, SearchReply, TimeSeries, TrendsReply};
-pub use proto::command::Command;
 pub use proto::command::types::{BatchStep, GroupDependency, PropertyChange, PropertyScope};
 /// Records of configuration changes.
 pub use proto::history::{Change, ChangedObject, ChangedValue, Fate};

@@ -20,7 +20,7 @@ pub use role_planner::{
 };
 
 use crate::request::new_guid;
-use crate::{Client, Command, GroupView, Reply, find_disk};
+use crate::{Client, GroupView, Reply, find_disk};
 use api::copies::COPIES;
 use api::keys::{self, GROUPS};
 use api::node_check::{self, GROUP_CHECKS};
@@ -29,6 +29,7 @@ use api::stored::{list, number, text};
 use model::dependency::parse_all;
 use model::hive::{Key, join};
 use model::{Hive, NodeId, NodeState, Refusal, Value, Win32Code, fold, shell_word};
+use proto::command::Command;
 use proto::command::types::{GroupCommand, GroupDependency, RegistryCommand};
 use role_planner::{ClusterFacts, ExistingResource, RoleSteps, superuser_secret};
 use std::collections::BTreeSet;

@@ -63,11 +63,6 @@ impl<'a> Object<'a> {
             | Object::NetworkInterface(name) => name,
         }
     }
-
-    /// Returns the command that changes properties of the object, for use in a transaction.
-    pub fn set_properties_command(self, scope: PropertyScope, changes: Vec<PropertyChange>) -> Command {
-        set_properties(self, scope, changes)
-    }
 }
 
 impl Client {
@@ -138,7 +133,7 @@ impl Client {
     }
 }
 
-fn set_properties(object: Object<'_>, scope: PropertyScope, changes: Vec<PropertyChange>) -> Command {
+pub(crate) fn set_properties(object: Object<'_>, scope: PropertyScope, changes: Vec<PropertyChange>) -> Command {
     let name = object.name().to_owned();
     match object {
         Object::Cluster => Command::Cluster(ClusterCommand::SetProperties { scope, changes }),

@@ -21,7 +21,7 @@ const DEPTH: u32 = 4;
 /// Delay before retrying while there is no leader.
 const RETRY_INTERVAL: Duration = Duration::from_millis(100);
 
-/// Result of a transaction, returned by [`Client::execute_together`].
+/// Result of a transaction, returned by [`Client::commit_if_unchanged`].
 #[derive(Clone, PartialEq, Debug)]
 pub struct DoneTogether {
     pub reply: Reply,
@@ -71,11 +71,23 @@ impl Client {
         Ok(changes)
     }
 
-    /// Executes `steps` as one atomic transaction.
+    /// Like [`Client::commit`], unless the configuration has changed meanwhile.
     ///
     /// `seen` is the number of the latest change that the caller knew when it built the steps; if there is a later one,
-    /// the call fails with ERROR_REVISION_MISMATCH. If a step is refused, [`Refusal::push_step`] gives its number.
-    pub async fn execute_together(&self, steps: Vec<Command>, seen: Option<u64>) -> Result<DoneTogether, Refusal> {
+    /// the call fails with ERROR_REVISION_MISMATCH. If a step is refused, [`Refusal::step`] tells which.
+    pub async fn commit_if_unchanged(
+        &self,
+        transaction: crate::Transaction,
+        seen: u64,
+    ) -> Result<DoneTogether, Refusal> {
+        self.execute_together(transaction.steps, Some(seen)).await
+    }
+
+    pub(crate) async fn execute_together(
+        &self,
+        steps: Vec<Command>,
+        seen: Option<u64>,
+    ) -> Result<DoneTogether, Refusal> {
         let request = self.next_request_id();
         let reply = self.execute_as(request, &Command::Transaction(Transaction { steps, seen })).await?;
         Ok(DoneTogether { reply, change: self.change_of(request, seen.unwrap_or_default()).await })

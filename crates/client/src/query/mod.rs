@@ -235,7 +235,7 @@ impl Client {
     }
 
     /// Returns the reply or refusal that `command` would get now, without executing it.
-    pub async fn check(&self, command: &Command) -> Result<Reply, Refusal> {
+    pub(crate) async fn check(&self, command: &Command) -> Result<Reply, Refusal> {
         let query = wire::CheckQuery { command: Some(command_to_wire(command)) };
         match self.query(Query::Check(query)).await? {
             Wire::Accepted(accepted) => accepted_from_wire(accepted).map_err(|error| decode_failed(&error)),

@@ -2,6 +2,7 @@
 //! once.
 
 pub(crate) mod action;
+pub(crate) mod builder;
 pub(crate) mod outcome;
 pub(crate) mod plan;
 mod transaction;
@@ -20,13 +21,13 @@ use std::time::{Instant, SystemTime};
 impl Client {
     /// Executes a command. [`Reply::Pending`] means that it was accepted and is still in progress. ERROR_TIMEOUT means
     /// that the outcome is unknown; any other refusal means that the command was not executed.
-    pub async fn execute(&self, command: &Command) -> Result<Reply, Refusal> {
+    pub(crate) async fn execute(&self, command: &Command) -> Result<Reply, Refusal> {
         self.execute_as(self.next_request_id(), command).await
     }
 
     /// Executes a command under a request id chosen by the caller. If the same id is sent again within three minutes,
     /// the cluster replies without executing the command again.
-    pub async fn execute_as(&self, request: RequestId, command: &Command) -> Result<Reply, Refusal> {
+    pub(crate) async fn execute_as(&self, request: RequestId, command: &Command) -> Result<Reply, Refusal> {
         if self.is_planning() {
             return self.suppose(Supposed::Command(command_to_wire(command))).await;
         }

@@ -1,7 +1,7 @@
 //! Shared disks: listing and finding them, and adding them as Physical Disk resources.
 
 use crate::storage::shared_volume::move_to_group;
-use crate::{Client, Object, PropertyChange, PropertyScope, ResourceView};
+use crate::{Client, Object, PropertyChange, PropertyScope, ResourceView, Transaction};
 use model::disk_controls::{GROW, GrowRequest};
 use model::{Refusal, ResourceState, Value, Win32Code, group_type, shell_word};
 use proto::client::{ControlResourceRequest, Disk, DiskPath, DisksReply, DisksRequest};
@@ -89,10 +89,10 @@ impl Client {
             Some(name) => name,
             None => self.free_disk_name().await?,
         };
-        let id = model::ResourceId(crate::request::new_guid());
-        let create = ResourceCommand::Create { id, group, name, type_name: DISK.into(), separate_monitor: false };
-        let set = Object::Resource(&id.to_string()).set_properties_command(PropertyScope::Private, changes);
-        self.execute_all(vec![Command::Resource(create), set]).await?;
+        let mut transaction = Transaction::new();
+        let id = transaction.create_resource(&group, &name, DISK, false);
+        transaction.set_properties(Object::Resource(&id.to_string()), PropertyScope::Private, changes);
+        self.commit(transaction).await?;
         Ok(id.to_string())
     }
 

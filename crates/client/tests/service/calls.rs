@@ -5,10 +5,31 @@ use bytes::Bytes;
 use model::{NodeId, Refusal, Value, Win32Code};
 use proto::client::query_reply::Result as Answer;
 use proto::client::{QueryReply, ResourceView, ResourceViews};
-use proto::command::types::{GroupCommand, ResourceCommand};
-use quorate_client::{Client, Command, Endpoint, Object, PropertyChange, PropertyScope, Reply};
+use proto::command::Command;
+use proto::command::types::{self, GroupCommand, ResourceCommand};
+use quorate_client::{Client, Endpoint, Object, PropertyChange, PropertyScope, Reply, Transaction};
 use std::sync::Arc;
 use std::time::{Duration, Instant};
+
+#[tokio::test]
+async fn transaction_arrives_as_one_command() {
+    let directory = tempfile::tempdir().expect("a directory");
+    let state = Arc::new(FakeState::default());
+    let service = FakeService::start(&directory.path().join("socket"), &state);
+    let client = service.client().await;
+
+    client.commit(Transaction::new()).await.expect("nothing to do");
+    let mut transaction = Transaction::new();
+    let id = transaction.create_resource("Web", "Cache", "Generic Application", false);
+    transaction.add_dependency("Site", "Cache");
+    client.commit(transaction).await.expect("done");
+
+    let (group, name, type_name) = ("Web".into(), "Cache".into(), "Generic Application".into());
+    let create = ResourceCommand::Create { id, group, name, type_name, separate_monitor: false };
+    let depend = ResourceCommand::AddDependency { resource: "Site".into(), provider: "Cache".into() };
+    let steps = [create, depend].map(Command::Resource).into();
+    assert_eq!(state.commands(), [Command::Transaction(types::Transaction { steps, seen: None })]);
+}
 
 #[tokio::test]
 async fn commands_arrive_unchanged() {

@@ -27,6 +27,7 @@ pub struct RoleSteps {
 
 impl RolePlan {
     /// Returns the steps that create everything but the secrets.
+    #[doc(hidden)]
     pub fn steps(&self, cluster: &ClusterFacts, new_id: &mut dyn FnMut() -> Guid) -> Result<RoleSteps, Refusal> {
         let mut role = RoleSteps::default();
         for plan in self.template.as_deref().into_iter().chain(self.readers.as_deref()).chain([self]) {

@@ -14,7 +14,7 @@ use crate::render;
 use crate::shell;
 use crate::view::{ChangeView, ConfigurationView};
 use crate::wait::{self, GroupGoal};
-use client::{Change, Command, Refusal, Reply, Win32Code};
+use client::{Change, Refusal, Reply, Win32Code, raw};
 use config_file::{DesiredConfig, DisplayedValue, ValueDiff};
 use config_file::{
     DiffFormatter, ObjectDiff, PlannedCommand, Position, desired_config, difference, plan_steps, revert_change,
@@ -22,6 +22,7 @@ use config_file::{
 use model::GroupState;
 use model::{Hive, NodeId, fold};
 use os::Durability::Durable;
+use proto::command::Command;
 use proto::command::types::{ResourceCommand, Transaction};
 use std::collections::BTreeMap;
 use std::path::{Path, PathBuf};
@@ -290,7 +291,7 @@ async fn apply_source(session: &Session<'_>, source: &Source) -> Result<Outcome,
             return check_transaction(session, source, &plan, commands).await;
         }
         attempts += 1;
-        match session.client.execute_together(commands, Some(plan.base_change)).await {
+        match session.client.commit_if_unchanged(raw::transaction(commands), plan.base_change).await {
             Ok(done) => {
                 let number = done.change.as_ref().map(|change| change.number);
                 let message = number.map_or("Applied the change; see quorate history".to_owned(), |number| {
@@ -410,7 +411,7 @@ async fn check_transaction(
     steps: Vec<Command>,
 ) -> Result<Outcome, Failure> {
     let command = Command::Transaction(Transaction { steps, seen: None });
-    session.client.check(&command).await.map_err(|refusal| source.explain_refusal(session, plan, refusal))?;
+    raw::check(&session.client, &command).await.map_err(|refusal| source.explain_refusal(session, plan, refusal))?;
     let view = ConfigurationView::new(
         "Nothing was changed; run without --dry-run to apply this",
         &plan.changes,

@@ -33,7 +33,7 @@ use crate::exit_status::Failure;
 use crate::outcome::Outcome;
 use crate::output::Output;
 use client::{Client, Refusal, Reply};
-use model::{Guid, Win32Code};
+use model::Win32Code;
 pub(crate) use plan::PlanSlot;
 
 /// Context of one command: the connection to the cluster, the output and the global options.
@@ -181,10 +181,6 @@ fn default_next_command(command: &Command) -> &'static str {
         Command::Diff(_) => "quorate diff --help",
         _ => "quorate status",
     }
-}
-
-fn new_id() -> Guid {
-    Guid(uuid::Uuid::new_v4().into_bytes())
 }
 
 /// Result of a request that changes something. Most return `()`, which means that the change is complete.

@@ -8,12 +8,12 @@ use crate::input::property_value;
 use crate::outcome::Outcome;
 use crate::render;
 use crate::view::{DecodedProperty, PropertyView};
-use client::{Client, Command, Object};
+use client::{Client, Object, Transaction};
 use model::fold;
 use model::property::input::{Assignment, Input};
 use model::property::{self, Property, Syntax};
 use model::{ObjectKind, Win32Code, near_name};
-use proto::command::types::{PropertyChange, PropertyScope, ResourceCommand};
+use proto::command::types::{PropertyChange, PropertyScope};
 use resource_schema::BuiltInType;
 use resource_schema::ocf::AgentName;
 
@@ -40,11 +40,14 @@ pub(super) async fn apply_changes(
     parts: ScopedChanges,
     message: String,
 ) -> Result<Outcome, Failure> {
-    session.apply_change(session.client.execute_all(commands(object, parts)), message).await
+    session.apply_change(session.client.commit(with_changes(Transaction::new(), object, parts)), message).await
 }
 
-pub(super) fn commands(object: Object<'_>, parts: ScopedChanges) -> Vec<Command> {
-    parts.into_iter().map(|(scope, changes)| object.set_properties_command(scope, changes)).collect()
+pub(super) fn with_changes(mut transaction: Transaction, object: Object<'_>, parts: ScopedChanges) -> Transaction {
+    for (scope, changes) in parts {
+        transaction.set_properties(object, scope, changes);
+    }
+    transaction
 }
 
 /// Changes grouped by scope, since common and private properties are set by separate commands.
@@ -63,20 +66,21 @@ pub(super) async fn scoped_changes(
     resolve(session, object.kind(), set, &private)
 }
 
-/// Like [`scoped_changes`], for the resource that `create` will create.
+/// Like [`scoped_changes`], for the resource that `creation` will create.
 pub(super) async fn initial_changes(
     session: &Session<'_>,
-    create: &ResourceCommand,
+    creation: &Transaction,
+    id: &str,
+    type_name: &str,
     assignments: Vec<Assignment>,
 ) -> Result<ScopedChanges, Failure> {
-    let ResourceCommand::Create { id, type_name, .. } = create else { unreachable!("the caller creates a resource") };
     let private = match resource_schema::implementation(type_name) {
         _ if assignments.is_empty() => return Ok(Vec::new()),
         // The cluster learns the parameters of an agent with its first resource.
         _ if AgentName::is_agent_type(type_name) => {
             let trial = session.client.clone().planning();
-            trial.execute(&Command::Resource(create.clone())).await?;
-            private_properties(&trial, Object::Resource(&id.to_string())).await?
+            trial.commit(creation.clone()).await?;
+            private_properties(&trial, Object::Resource(id)).await?
         }
         built_in => PrivateProperties::default().of_type(built_in),
     };

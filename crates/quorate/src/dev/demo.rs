@@ -3,9 +3,10 @@
 use super::directory::DevCluster;
 use crate::exit_status::Failure;
 use crate::shell::shell_word;
-use client::{Client, Command, GroupView, PropertyChange, PropertyScope};
+use client::{Client, GroupView, PropertyChange, PropertyScope, raw};
 use model::GroupState;
 use model::{GroupId, NodeId, Refusal, ResourceId, Value, Win32Code};
+use proto::command::Command;
 use proto::command::types::{GroupCommand, ResourceCommand};
 use std::path::Path;
 use std::time::Duration;
@@ -45,7 +46,7 @@ pub(super) async fn ensure(client: &Client, cluster: &DevCluster, program: &Path
         scope: PropertyScope::Private,
         changes,
     }));
-    client.execute_all(steps).await?;
+    client.commit(raw::transaction(steps)).await?;
     if created {
         client.online_group(&demo.group, None).await?;
     }

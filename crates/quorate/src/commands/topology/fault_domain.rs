@@ -7,9 +7,8 @@ use crate::exit_status::Failure;
 use crate::outcome::Outcome;
 use crate::render;
 use crate::view::FaultDomainView;
-use client::{Command, Object, PropertyChange, PropertyScope, Reply};
+use client::{Object, PropertyChange, PropertyScope, Reply, Transaction};
 use model::Value;
-use proto::command::types::FaultDomainCommand;
 
 pub(crate) async fn run(session: &Session<'_>, command: Arguments) -> Result<Outcome, Failure> {
     let client = &session.client;
@@ -34,17 +33,17 @@ pub(crate) async fn run(session: &Session<'_>, command: Arguments) -> Result<Out
                 Some(PropertyChange { name: property.into(), value: Some(Value::Sz(text?)) })
             });
             let changes: Vec<PropertyChange> = texts.collect();
-            let mut steps = Vec::new();
+            let mut transaction = Transaction::new();
             if !changes.is_empty() {
-                steps.push(Object::FaultDomain(&domain).set_properties_command(PropertyScope::Common, changes));
+                transaction.set_properties(Object::FaultDomain(&domain), PropertyScope::Common, changes);
             }
             if parent.is_some() || no_parent {
-                steps.push(Command::FaultDomain(FaultDomainCommand::SetParent { domain: domain.clone(), parent }));
+                transaction.move_fault_domain(&domain, parent.as_deref());
             }
-            if let Some(name) = name.clone() {
-                steps.push(Command::FaultDomain(FaultDomainCommand::Rename { domain: domain.clone(), name }));
+            if let Some(name) = &name {
+                transaction.rename_fault_domain(&domain, name);
             }
-            client.execute_all(steps).await?;
+            client.commit(transaction).await?;
             show(session, name.as_deref().unwrap_or(&domain)).await
         }
     }

@@ -7,8 +7,7 @@ use crate::exit_status::Failure;
 use crate::outcome::Outcome;
 use crate::render;
 use crate::view::AffinityRuleView;
-use client::{Command, Object, Reply};
-use proto::command::types::AffinityCommand;
+use client::{Object, Reply, Transaction};
 
 pub(crate) async fn run(session: &Session<'_>, command: Arguments) -> Result<Outcome, Failure> {
     let client = &session.client;
@@ -27,12 +26,13 @@ pub(crate) async fn run(session: &Session<'_>, command: Arguments) -> Result<Out
             Ok(Outcome::done(Reply::Done, format!("Deleted affinity rule {rule}")))
         }
         Arguments::Add { rule, groups } => {
+            let mut transaction = Transaction::new();
             for group in &groups {
-                // Check all names before adding the first group, in case one is mistyped.
+                // Check all names first, in case one is mistyped.
                 client.group(group).await?;
+                transaction.add_group_to_affinity_rule(&rule, group);
             }
-            let add = |group| Command::Affinity(AffinityCommand::AddGroup { rule: rule.clone(), group });
-            client.execute_all(groups.into_iter().map(add).collect()).await?;
+            client.commit(transaction).await?;
             show(session, &rule).await
         }
         Arguments::Remove { rule, group } => {

@@ -12,9 +12,10 @@ use crate::view::{GroupDetailView, GroupView, ResourceView};
 use crate::wait::{self, GroupGoal};
 use api::node_check::GROUP_CHECKS;
 use client::ObjectKind;
-use client::{Command, Object, PropertyChange, PropertyScope, Reply};
+use client::{Object, PropertyChange, PropertyScope, Reply, raw};
 use model::flags::{MoveFlags, OfflineGroupFlags, OfflineResourceFlags, OnlineGroupFlags};
 use model::{NodeId, Refusal, ResourceState, Value, Win32Code};
+use proto::command::Command;
 use proto::command::types::ResourceCommand;
 use std::collections::BTreeSet;
 use tokio::task::JoinSet;
@@ -236,7 +237,7 @@ async fn maintenance(session: &Session<'_>, group: &str, on: bool) -> Result<Out
     let command_for = |resource: String| ResourceCommand::SetMaintenance { resource, on };
     // Maintenance mode is not configuration, so it cannot be part of a transaction.
     for command in commands_for_resources(session, group, &[()], |resource, ()| command_for(resource)).await? {
-        session.client.execute(&command).await?;
+        raw::execute(&session.client, &command).await?;
     }
     let mode = if on { "in maintenance mode" } else { "no longer in maintenance mode" };
     Ok(Outcome::done(Reply::Done, format!("The resources of group {group} are {mode}")))
@@ -269,8 +270,9 @@ async fn set_allowed(session: &Session<'_>, group: &str, nodes: &[String], allow
     names.sort();
     let value = (!names.is_empty()).then_some(Value::MultiSz(names));
     let changes = vec![PropertyChange { name: FORBIDDEN_NODES.into(), value }];
-    steps.push(Object::Group(group).set_properties_command(PropertyScope::Common, changes));
-    client.execute_all(steps).await?;
+    let mut transaction = raw::transaction(steps);
+    transaction.set_properties(Object::Group(group), PropertyScope::Common, changes);
+    client.commit(transaction).await?;
     let may = if allowed { "may run" } else { "may no longer run" };
     Ok(Outcome::done(Reply::Done, format!("Group {group} {may} on {}", nodes.join(", "))))
 }
@@ -294,7 +296,7 @@ async fn commands_for_resources<T>(
     let mut commands = Vec::new();
     for (resource, items) in resources.iter().flat_map(|resource| items.iter().map(move |items| (resource, items))) {
         let command = Command::Resource(command(resource.id.clone(), items));
-        match client.check(&command).await {
+        match raw::check(client, &command).await {
             Ok(_) => commands.push(command),
             Err(refusal) if refusal.code == Win32Code::ERROR_OBJECT_ALREADY_EXISTS => {}
             Err(refusal) => return Err(refusal.into()),

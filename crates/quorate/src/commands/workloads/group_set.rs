@@ -2,15 +2,12 @@
 
 use super::super::Session;
 use crate::args::workloads::group_set::{GroupDependencyChange, GroupSetCommand as Arguments, SetDependencyChange};
-use crate::commands::{new_id, properties};
+use crate::commands::properties;
 use crate::exit_status::Failure;
 use crate::outcome::Outcome;
 use crate::render;
 use crate::view::{GroupSetView, GroupView};
-use client::{GroupDependency, Object, Reply};
-use model::GroupSetId;
-use proto::command::Command;
-use proto::command::types::GroupSetCommand;
+use client::{GroupDependency, Object, Reply, Transaction};
 
 use schemars::JsonSchema;
 use serde::Serialize;
@@ -30,11 +27,11 @@ pub(crate) async fn run(session: &Session<'_>, command: Arguments) -> Result<Out
             session.apply_change(client.rename_group_set(&set, &name), sentence).await
         }
         Arguments::Add { set, groups } => {
-            let add = |group| GroupSetCommand::AddGroup { set: set.clone(), group };
+            let add = |transaction: &mut Transaction, group: &str| transaction.add_to_group_set(&set, group);
             change_members(session, &groups, add, |group| format!("Added group {group} to group set {set}")).await
         }
         Arguments::Remove { set, groups } => {
-            let remove = |group| GroupSetCommand::RemoveGroup { set: set.clone(), group };
+            let remove = |transaction: &mut Transaction, group: &str| transaction.remove_from_group_set(&set, group);
             change_members(session, &groups, remove, |group| format!("Removed group {group} from group set {set}"))
                 .await
         }
@@ -50,10 +47,12 @@ pub(crate) async fn run(session: &Session<'_>, command: Arguments) -> Result<Out
 async fn change_members(
     session: &Session<'_>,
     groups: &[String],
-    step: impl Fn(String) -> GroupSetCommand,
+    step: impl Fn(&mut Transaction, &str),
     sentence: impl Fn(&str) -> String,
 ) -> Result<Outcome, Failure> {
-    session.client.execute_all(groups.iter().cloned().map(step).map(Command::GroupSet).collect()).await?;
+    let mut transaction = Transaction::new();
+    groups.iter().for_each(|group| step(&mut transaction, group));
+    session.client.commit(transaction).await?;
     let mut outcomes = Vec::from_iter(groups.iter().map(|group| Outcome::done(Reply::Done, sentence(group))));
     let last = outcomes.pop().unwrap_or_default();
     outcomes.into_iter().try_for_each(|outcome| session.output.print_outcome(outcome))?;
@@ -71,11 +70,11 @@ async fn show(session: &Session<'_>, set: &str) -> Result<Outcome, Failure> {
 }
 
 async fn create(session: &Session<'_>, name: &str, groups: Vec<String>) -> Result<Outcome, Failure> {
-    let id = GroupSetId(new_id());
-    let add = |group| GroupSetCommand::AddGroup { set: id.to_string(), group };
-    let steps = [GroupSetCommand::Create { id, name: name.into() }].into_iter().chain(groups.into_iter().map(add));
-    session.client.execute_all(steps.map(Command::GroupSet).collect()).await?;
-    show(session, &id.to_string()).await
+    let mut transaction = Transaction::new();
+    let id = transaction.create_group_set(name).to_string();
+    groups.iter().for_each(|group| transaction.add_to_group_set(&id, group));
+    session.client.commit(transaction).await?;
+    show(session, &id).await
 }
 
 /// Output of `group-set depend -o json`.

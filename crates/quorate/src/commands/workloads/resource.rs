@@ -14,12 +14,11 @@ use crate::render;
 use crate::view::UsageView;
 use crate::view::{LogLineView, ResourceDetailView, ResourceView};
 use crate::wait::{self, ResourceGoal};
-use client::{Command, Object, PropertyScope, Reply};
 use client::{ControlResourceRequest, ObjectKind};
+use client::{Object, PropertyScope, Reply, Transaction};
 use model::Win32Code;
 use model::flags::{OfflineResourceFlags, OnlineResourceFlags};
 use model::{Refusal, ResourceState, fold, shell_word};
-use proto::command::types::ResourceCommand;
 use resource_schema::LEFTOVER;
 use resource_schema::control_codes::{GET_USAGE, SEND_SIGNAL};
 use resource_schema::ocf::AgentName;
@@ -97,37 +96,30 @@ pub(crate) async fn create(
     separate_monitor: bool,
     properties: Vec<Assignment>,
 ) -> Result<String, Failure> {
-    let (id, steps) = creation_steps(session, group, name, type_name, separate_monitor, properties).await?;
-    session.client.execute_all(steps).await.map_err(|refusal| suggest_properties(refusal, type_name))?;
-    Ok(id)
+    create_with(session, Transaction::new(), group, name, type_name, separate_monitor, properties).await
 }
 
-/// Returns the ID of a new resource, and the steps that create it with its properties.
-pub(super) async fn creation_steps(
+/// Like [`create`], in one transaction with the steps that come before.
+pub(super) async fn create_with(
     session: &Session<'_>,
+    mut transaction: Transaction,
     group: &str,
     name: &str,
     type_name: &str,
     separate_monitor: bool,
     properties: Vec<Assignment>,
-) -> Result<(String, Vec<Command>), Failure> {
-    let id = model::ResourceId(super::super::new_id());
-    let create = ResourceCommand::Create {
-        id,
-        group: group.into(),
-        name: name.into(),
-        type_name: type_name.into(),
-        separate_monitor,
-    };
-    let changes = properties::initial_changes(session, &create, properties)
+) -> Result<String, Failure> {
+    let id = transaction.create_resource(group, name, type_name, separate_monitor).to_string();
+    let changes = properties::initial_changes(session, &transaction, &id, type_name, properties)
         .await
         .map_err(|failure| Failure { refusal: suggest_properties(failure.refusal, type_name), ..failure })?;
-    let set = properties::commands(Object::Resource(&id.to_string()), changes);
-    Ok((id.to_string(), [Command::Resource(create)].into_iter().chain(set).collect()))
+    let transaction = properties::with_changes(transaction, Object::Resource(&id), changes);
+    session.client.commit(transaction).await.map_err(|refusal| suggest_properties(refusal, type_name))?;
+    Ok(id)
 }
 
 /// The usual suggestion for a wrong property names the resource, which does not exist.
-pub(super) fn suggest_properties(refusal: Refusal, type_name: &str) -> Refusal {
+fn suggest_properties(refusal: Refusal, type_name: &str) -> Refusal {
     let is_about_a_property = matches!(
         refusal.code,
         Win32Code::ERROR_INVALID_PARAMETER
@@ -364,10 +356,10 @@ async fn owners(
     add: Vec<String>,
     remove: Vec<String>,
 ) -> Result<Outcome, Failure> {
-    let add = add.into_iter().map(|node| ResourceCommand::AddPossibleOwner { resource: resource.clone(), node });
-    let remove =
-        remove.into_iter().map(|node| ResourceCommand::RemovePossibleOwner { resource: resource.clone(), node });
-    session.client.execute_all(add.chain(remove).map(Command::Resource).collect()).await?;
+    let mut transaction = Transaction::new();
+    add.iter().for_each(|node| transaction.add_possible_owner(&resource, node));
+    remove.iter().for_each(|node| transaction.remove_possible_owner(&resource, node));
+    session.client.commit(transaction).await?;
     let owners = session.client.resource(&resource).await?.possible_owners;
     Ok(Outcome::new(owners, |owners, _| render::lines(owners, "No possible owners.")))
 }

@@ -3,15 +3,16 @@
 use super::resource::control;
 use crate::args::properties::{Assignment, Set};
 use crate::args::workloads::task::TaskCommand;
-use crate::commands::{Session, new_id, properties};
+use crate::commands::{Session, properties};
 use crate::exit_status::{Exit, Failure};
 use crate::outcome::Outcome;
 use crate::view::{DecodedProperty, RunView, TaskView};
 use crate::wait::{self, ResourceGoal};
 use crate::{render, shell};
-use client::{Command, Object, PropertyScope, Reply, ResourceView};
-use model::{GroupId, NodeId, ResourceState, Win32Code, group_type};
-use proto::command::types::{GroupCommand, ResourceCommand};
+use client::{Object, PropertyScope, Reply, ResourceView, Transaction, raw};
+use model::{NodeId, ResourceState, Win32Code, group_type};
+use proto::command::Command;
+use proto::command::types::ResourceCommand;
 use resource_schema::control_codes::RUN_TASK;
 use resource_schema::types::scheduled_task::{LAST_RESULTS, RUNNING, SCHEDULE, SUCCEEDED, TYPE};
 
@@ -89,17 +90,15 @@ async fn create(
     properties: Vec<Assignment>,
 ) -> Result<Outcome, Failure> {
     let client = &session.client;
-    let (owner, mut steps) = match &group {
-        Some(group) => (client.group(group).await?.id, Vec::new()),
+    let mut transaction = Transaction::new();
+    let owner = match &group {
+        Some(group) => client.group(group).await?.id,
         None => {
-            let (id, node) = (GroupId(new_id()), NodeId(client.status().await?.node_id));
-            let create = GroupCommand::Create { id, name: name.into(), group_type: group_type::UNKNOWN, owner: node };
-            (id.to_string(), vec![Command::Group(create)])
+            let node = NodeId(client.status().await?.node_id);
+            transaction.create_group_on(name, group_type::UNKNOWN, node).to_string()
         }
     };
-    let (id, create) = super::resource::creation_steps(session, &owner, name, TYPE.name, false, properties).await?;
-    steps.extend(create);
-    client.execute_all(steps).await.map_err(|refusal| super::resource::suggest_properties(refusal, TYPE.name))?;
+    let id = super::resource::create_with(session, transaction, &owner, name, TYPE.name, false, properties).await?;
     let task = client.resource(&id).await?;
     let reply = match group {
         None => client.online_group(&owner, None).await?,
@@ -119,13 +118,13 @@ async fn set(session: &Session<'_>, task: ResourceView, assignments: Vec<Assignm
     }
     let object = Object::Resource(&task.id);
     let changes = properties::scoped_changes(session, object, &Set::of(assignments)).await?;
-    if session.client.execute_all(properties::commands(object, changes)).await? == Reply::Stored {
+    if session.client.commit(properties::with_changes(Transaction::new(), object, changes)).await? == Reply::Stored {
         if view(session, task.clone()).await?.runs.last().is_some_and(|run| run.result == RUNNING) {
             return Ok(Outcome::done(Reply::Stored, format!("Changed task {}, which is running", task.name)));
         }
         // A paused node, for example, starts nothing.
         let restart = Command::Resource(ResourceCommand::Restart { resource: task.id.clone() });
-        if let Err(refusal) = session.client.check(&restart).await {
+        if let Err(refusal) = raw::check(&session.client, &restart).await {
             let why = refusal.message.trim_end_matches('.');
             session.output.warn(&format!("task {} keeps its old settings until it restarts: {why}", task.name));
             return Ok(Outcome::done(Reply::Stored, format!("Changed task {}", task.name)));

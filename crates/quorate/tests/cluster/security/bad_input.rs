@@ -2,12 +2,13 @@
 //! the database or an owner, or restart a service.
 
 use crate::support::{DEADLINE, Services, bootstrap, wait_until};
-use client::{Client, Command, Object, PropertyScope};
+use client::{Client, Object, PropertyScope};
 use model::{Epoch, GroupId, Guid, Incarnation, NodeId, Refusal, ReleaseCause, Released, ResourceId, Value};
 use peer_proto::heartbeat;
 use prost::Message;
 use proto::client::cluster_client::ClusterClient;
 use proto::client::{ChangeMembershipRequest, ExecuteReply, ExecuteRequest, QueryRequest, execute_reply};
+use proto::command::Command;
 use proto::command::types::{BatchStep, GroupCommand, RegistryCommand, ResourceCommand};
 use proto::log::node_command;
 use serde_json::Value as Json;
