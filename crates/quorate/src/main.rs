@@ -21,7 +21,6 @@ mod nfs_clients;
 mod outcome;
 mod output;
 mod render;
-mod replica;
 mod serve;
 mod shell;
 mod stop_signals;

@@ -28,7 +28,7 @@ pub(crate) async fn run(session: &Session<'_>, command: ReplicaCommand) -> Resul
             }
             let request =
                 Request { resource: group.clone(), attempt: 0, operation: Operation::Submit(Change::Force { node }) };
-            crate::replica::call::<()>(&session.client, &request).await?;
+            replica::call::<()>(&session.client, &request).await?;
             Ok(Outcome::done(Reply::Done, format!("{group} no longer waits for the data of its missing replicas")))
         }
         ReplicaCommand::Rebuild { group, node, .. } => {
@@ -38,7 +38,7 @@ pub(crate) async fn run(session: &Session<'_>, command: ReplicaCommand) -> Resul
                 return Ok(Outcome::default());
             }
             let operation = Operation::Submit(Change::Rebuild { node: node.id });
-            crate::replica::call::<()>(&session.client, &Request { resource: group, attempt: 0, operation }).await?;
+            replica::call::<()>(&session.client, &Request { resource: group, attempt: 0, operation }).await?;
             Ok(Outcome::done(Reply::Done, format!("{sentence}; `quorate replica list` shows the progress")))
         }
     }

@@ -1,4 +1,6 @@
 //! The processes that run inside a replicated resource, and their connection to the service.
+//!
+//! Out of scope: which replica is the primary (`replication`), and the arguments and output of `quorate replica`.
 
 mod postgresql;
 mod stand_in;
@@ -17,7 +19,7 @@ use tokio::runtime::{Builder, Runtime};
 const RETRY_INTERVAL: Duration = Duration::from_millis(50);
 
 /// Runs the process that the arguments name, if it is one of these.
-pub(crate) fn dispatch() -> Option<ExitCode> {
+pub fn dispatch() -> Option<ExitCode> {
     let arguments = Vec::from_iter(std::env::args_os().map(|word| word.to_string_lossy().into_owned()));
     let (program, rest) = arguments.split_first()?;
     match program.rsplit('/').next()? {
@@ -26,7 +28,8 @@ pub(crate) fn dispatch() -> Option<ExitCode> {
     }
 }
 
-pub(crate) async fn call<T: DeserializeOwned>(client: &Client, request: &Request) -> Result<T, Refusal> {
+/// Sends a request about replicas to the service, and returns its answer.
+pub async fn call<T: DeserializeOwned>(client: &Client, request: &Request) -> Result<T, Refusal> {
     let reply = client.replicate(serde_json::json!(request).to_string().into()).await?;
     serde_json::from_slice(&reply).map_err(|error| Refusal::new(Win32Code::ERROR_INVALID_DATA, error.to_string()))
 }
