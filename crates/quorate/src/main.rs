@@ -21,6 +21,7 @@ mod nfs_clients;
 mod outcome;
 mod output;
 mod render;
+mod routes;
 mod serve;
 mod shell;
 mod stop_signals;
@@ -28,7 +29,6 @@ mod type_test;
 mod usage;
 mod view;
 mod wait;
-mod web;
 
 use crate::args::{Cli, Command};
 use crate::exit_status::{Exit, Failure};

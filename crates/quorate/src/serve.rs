@@ -27,7 +27,7 @@ pub(crate) fn run(serve: &Serve) -> ExitCode {
         socket: serve.socket.clone(),
         listen: serve.listen,
         ignore_persistent_state: serve.ignore_persistent_state,
-        page: crate::web::page(),
+        page: crate::routes::page(),
     };
     service::run(&start, log_format, inherited)
 }

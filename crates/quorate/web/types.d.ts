@@ -30,7 +30,7 @@ interface Service {
     access: number;
 }
 
-/** One line of the stream of changes: see crates/quorate/src/web/live.rs. */
+/** One line of the stream of changes: see crates/quorate/src/routes/live.rs. */
 interface Update {
     access?: number;
     service?: Service;
