@@ -16,7 +16,8 @@ const START_LIMIT: Duration = Duration::from_secs(30);
 pub struct Quorate {
     pub name: &'static str,
     sockets: Vec<PathBuf>,
-    dev: Child,
+    /// Killed when dropped.
+    _dev: Child,
 }
 
 impl Quorate {
@@ -30,7 +31,7 @@ impl Quorate {
             .kill_on_drop(true)
             .spawn()?;
         let sockets = (1..=3).map(|node| folder.join(format!("node{node}")).join("quorate.sock")).collect();
-        let quorate = Quorate { name: "quorate", sockets, dev };
+        let quorate = Quorate { name: "quorate", sockets, _dev: dev };
         let deadline = Instant::now() + START_LIMIT;
         loop {
             let ready = async { quorate.leader().await?.create_key(KEY).await.map_err(Failure::from) };

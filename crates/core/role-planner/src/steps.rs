@@ -33,7 +33,7 @@ impl RolePlan {
         for plan in self.template.as_deref().into_iter().chain(self.readers.as_deref()).chain([self]) {
             let template = self.template.as_ref().and(role.groups.first()).cloned();
             let group = plan.add_group(&mut role.steps, template, cluster, new_id)?;
-            plan.add_resources(&mut role.steps, &group, new_id)?;
+            plan.add_resources(&mut role.steps, &group, cluster, new_id)?;
             role.groups.push(group);
         }
         Ok(role)
@@ -75,6 +75,7 @@ impl RolePlan {
         &self,
         steps: &mut Vec<Command>,
         group: &str,
+        cluster: &ClusterFacts,
         new_id: &mut dyn FnMut() -> Guid,
     ) -> Result<(), Refusal> {
         let mut ids = Vec::new();

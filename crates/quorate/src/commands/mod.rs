@@ -33,7 +33,6 @@ use crate::exit_status::Failure;
 use crate::outcome::Outcome;
 use crate::output::Output;
 use client::{Client, Refusal, Reply};
-use model::Win32Code;
 pub(crate) use plan::PlanSlot;
 
 /// Context of one command: the connection to the cluster, the output and the global options.

@@ -3,7 +3,7 @@
 use super::{Builder, FileObject};
 use crate::error::ConfigFileError;
 use crate::file_format;
-use crate::properties::{ExpectedType, PropertySchema, ResolvedProperty};
+use crate::properties::{PropertySchema, ResolvedProperty};
 use crate::value;
 use crate::yaml_parser::{Key, Node};
 use api::command::PropertyScope;
