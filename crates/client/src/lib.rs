@@ -80,6 +80,8 @@ pub use proto::client::{
     NetworkView, NodeView, Notification, PeerStatus, PropertyView, ResourceLogLine, ResourceTypeView, ResourceView,
     RotatedKey, Severity, StateView, WitnessView,
 };
+/// The verdict on the cluster's health.
+pub use proto::client::{Assessment, Freshness, Problem};
 pub use proto::client::{Disk, DiskPath, DisksReply, FileSystem, MissingNode, Volume, VolumeOnNode, VolumesReply};
 /// Results of explanations and plans (dry runs).
 pub use proto::client::{ExplanationView, LossView, PlanView, PlannedGroupView, PlannedResourceView, StatementView};

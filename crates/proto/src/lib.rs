@@ -22,6 +22,7 @@ pub use generated::quorate::joining::v1 as join;
 pub use generated::quorate::log::v1 as log;
 
 pub mod answer;
+mod assessment;
 pub mod backup;
 pub mod checkpoint;
 pub mod command;

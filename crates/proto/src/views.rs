@@ -3,6 +3,16 @@
 use crate::client;
 use model::{GroupState, NetInterfaceState, NetworkState, NodeState, ResourceState};
 
+/// A node that has not been heard from for this long counts as unreachable.
+const UNREACHABLE_AFTER_MS: u64 = 2_000;
+
+impl client::NodeView {
+    /// Returns whether the node that has answered hears from this one. That holds without quorum too.
+    pub fn is_reachable(&self) -> bool {
+        self.is_local || self.last_contact_ms.is_some_and(|age| age < UNREACHABLE_AFTER_MS)
+    }
+}
+
 macro_rules! states {
     ($($view:ident: $state:ident;)*) => {$(
         impl client::$view {

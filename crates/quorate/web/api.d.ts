@@ -392,6 +392,7 @@ interface OverviewView {
     cluster_name: string;
     commit_index: number;
     findings: Array<FindingView>;
+    freshness: string;
     hand_overs: number;
     held: Array<Held>;
     incarnation: string;

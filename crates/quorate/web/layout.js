@@ -8,7 +8,7 @@ import { Toasts } from './components/toasts.js';
 import { timestamp, toLabel } from './format.js';
 import { Panel } from './panels/panel.js';
 import { currentRoute } from './router.js';
-import { cluster, isQuorumLost, outage } from './state.js';
+import { cluster, isQuorumLost, isStateStale, outage } from './state.js';
 import { useState } from './vendor/hooks.js';
 import { h } from './vendor/preact.js';
 import { AlertsView } from './views/alerts.js';
@@ -65,7 +65,7 @@ export function Layout() {
     return [
         h('a', { class: 'skip', href: '#main', onClick: toMain }, 'Skip to the content'),
         header(search, setSearch),
-        outage ? outageBanner(outage) : isQuorumLost() ? noQuorumBanner() : cluster.leaseOutage && noLeasesBanner(),
+        outage ? outageBanner(outage) : isQuorumLost() ? noQuorumBanner() : staleBanner(cluster.freshness),
         h(
             'div',
             { class: route.name ? 'columns with-panel' : 'columns' },
@@ -134,10 +134,13 @@ const noQuorumBanner = () =>
         h('code', null, 'quorate quorum --help'),
     );
 
-const noLeasesBanner = () =>
+/** @param {Freshness | null} freshness */
+const staleBanner = freshness =>
+    freshness &&
+    isStateStale() &&
     h(
         'p',
         { class: 'outage', role: 'alert' },
-        h('strong', null, 'No node gets a lease, so no group runs. '),
-        'Check that UDP passes between the nodes.',
+        h('strong', null, 'The states may be out of date: '),
+        `${freshness.reason}.`,
     );

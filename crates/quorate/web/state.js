@@ -16,9 +16,9 @@ class Cluster {
     events = [];
     /** @type {QuorumView | null} */
     quorum = null;
-    /** Whether no node gets a lease. */
-    leaseOutage = false;
-    /** Problems that belong to neither a group nor a node. @type {Problem[]} */
+    /** Whether the service vouches for the states. @type {Freshness | null} */
+    freshness = null;
+    /** Problems that belong to no group. @type {Problem[]} */
     problems = [];
     /** Lost redundancy, which validation has found. @type {Problem[]} */
     degraded = [];
@@ -79,7 +79,7 @@ export function applyUpdate(update) {
     if (update.name && incoming.service) incoming.service.cluster = update.name;
     if (update.access && incoming.service) incoming.service.access = update.access;
     incoming.quorum = update.quorum ?? incoming.quorum;
-    incoming.leaseOutage = update.lease_outage ?? incoming.leaseOutage;
+    incoming.freshness = update.freshness ?? incoming.freshness;
     incoming.problems = update.problems ?? incoming.problems;
     incoming.degraded = update.degraded ?? incoming.degraded;
     incoming.networks = update.networks ?? incoming.networks;
@@ -91,8 +91,8 @@ export function applyUpdate(update) {
         if (outage) announce('Reconnected to the service.');
         outage = null;
     }
-    if (incoming.complete && (update.groups || update.gone || update.nodes || update.events || update.complete))
-        refreshQueries(false);
+    const isNews = update.groups || update.gone || update.nodes || update.events || update.freshness;
+    if (incoming.complete && (isNews || update.complete)) refreshQueries(false);
     // The first groups are rendered once, when all have arrived.
     if (!update.heartbeat && (incoming.complete || !update.groups)) changed();
 }
@@ -139,20 +139,19 @@ export const findGroup = name => cluster.groups.get(name) ?? groupsByName().find
 export const findNode = name =>
     [...cluster.nodes.values()].find(node => node.name === name || String(node.id) === name);
 
-export const isQuorumLost = () => cluster.quorum?.quorum === false;
+export const isQuorumLost = () => cluster.freshness?.name === 'no_quorum';
 
 /** Whether groups may have stopped or moved without the state showing it. */
-export const isStateStale = () => isQuorumLost() || cluster.leaseOutage;
+export const isStateStale = () => Boolean(outage) || cluster.freshness?.name !== 'current';
 
 /** What is wrong, the most important first. Empty until the whole cluster is known. */
 export function allProblems() {
     if (!cluster.complete) return [];
-    const of = (/** @type {Iterable<Standing>} */ all) =>
-        [...all].filter(it => it.problem).flatMap(({ problem }) => problem ?? []);
+    const groups = [...cluster.groups.values()].filter(it => it.problem).flatMap(({ problem }) => problem ?? []);
     return [
-        ...of(cluster.nodes.values()),
-        ...of(cluster.groups.values()).sort(byName),
-        ...cluster.problems,
+        ...cluster.problems.filter(it => it.kind === 'node'),
+        ...groups.sort(byName),
+        ...cluster.problems.filter(it => it.kind !== 'node'),
         ...cluster.degraded,
     ];
 }

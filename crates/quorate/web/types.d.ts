@@ -7,13 +7,13 @@ interface Refusal extends FailureView {
 /** What `quorate status` says about a group or a node. */
 interface Standing {
     name: string;
-    problem?: Problem | null;
     held?: Held | null;
     maintenance?: boolean;
 }
 
 /** A group in the stream of changes. */
 interface GroupRow extends Standing, Pick<GroupView, 'id' | 'state' | 'owner' | 'resources' | 'group_type'> {
+    problem?: Problem;
     core?: boolean;
     remark?: string;
 }
@@ -30,6 +30,12 @@ interface Service {
     access: number;
 }
 
+/** Whether the states can be trusted. `name` is as in `quorate status`. */
+interface Freshness {
+    name: string;
+    reason: string;
+}
+
 /** One line of the stream of changes: see crates/quorate/src/routes/live.rs. */
 interface Update {
     access?: number;
@@ -40,7 +46,7 @@ interface Update {
     gone?: string[];
     events?: EventView[];
     quorum?: QuorumView;
-    lease_outage?: boolean;
+    freshness?: Freshness;
     problems?: Problem[];
     degraded?: Problem[];
     name?: string;

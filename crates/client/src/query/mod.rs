@@ -306,7 +306,7 @@ impl Client {
         QueryRequest { consistency: self.consistency as i32, query: Some(query), supposed: self.supposed() }
     }
 
-    fn unwrap_reply(&self, reply: QueryReply) -> Result<Wire, Refusal> {
+    pub(crate) fn unwrap_reply(&self, reply: QueryReply) -> Result<Wire, Refusal> {
         self.observe_index(reply.applied_index);
         match reply.result {
             Some(Wire::Refusal(refusal)) => Err(refusal.into()),

@@ -25,7 +25,8 @@ const IDLE_MAX: usize = 64;
 const READ_BYTES: usize = 1_024;
 
 impl Client {
-    /// Returns the state and owner of a node, group or resource, given by name or id.
+    /// Returns the state and owner of a node, group or resource, given by name or id. Fails with
+    /// ERROR_CLUSTER_NO_QUORUM if the service cannot confirm that they are [current](crate::Freshness).
     pub async fn state(&self, kind: ObjectKind, name: &str) -> Result<StateView, Refusal> {
         match self.query(Query::State(state_query(kind, name))).await? {
             Wire::State(view) => Ok(view),
@@ -36,9 +37,8 @@ impl Client {
     /// Like [`Client::state`], but reads the state that the connected service has applied, without contacting other
     /// nodes.
     ///
-    /// Returns `None` if that state is older than something this client or a clone has already seen, if the node holds
-    /// no lease and may be partitioned, or if the service does not respond. Fall back to [`Client::state`] in that
-    /// case.
+    /// Returns `None` if that state is older than something this client or a clone has already seen, if it is not
+    /// [current](crate::Freshness), or if the service does not respond. Fall back to [`Client::state`] in that case.
     pub async fn applied_state(&self, kind: ObjectKind, name: &str) -> Option<Result<StateView, Refusal>> {
         let seen = self.seen_index();
         let query = Query::State(state_query(kind, name));
@@ -189,7 +189,7 @@ mod tests {
                     let view = StateView { state: number, owner: query.name, ..StateView::default() };
                     let mut bytes = Vec::new();
                     put_answer(
-                        &QueryReply { result: Some(Wire::State(view)), applied_index: 7, more: false },
+                        &QueryReply { result: Some(Wire::State(view)), applied_index: 7, ..QueryReply::default() },
                         &mut bytes,
                     );
                     stream.write_all(&bytes).expect("it is open");

@@ -222,7 +222,7 @@ async fn truncated_list_is_retried() {
     let chunk = |names: &[&str], more| {
         let resources = names.iter().map(|name| ResourceView { name: (*name).into(), ..ResourceView::default() });
         let result = Some(Answer::Resources(ResourceViews { resources: resources.collect() }));
-        QueryReply { result, applied_index: 1, more }
+        QueryReply { result, applied_index: 1, more, ..QueryReply::default() }
     };
     let cut = vec![chunk(&["a"], true), chunk(&["b"], true)];
     let whole = vec![chunk(&["a", "b"], true), chunk(&["c"], false)];

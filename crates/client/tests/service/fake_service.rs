@@ -190,7 +190,7 @@ impl Cluster for FakeApi {
             Query::Nodes(_) => Some(Answer::Groups(GroupViews::default())),
             _ => None,
         };
-        Ok(Response::new(QueryReply { result, applied_index: 1, more: false }))
+        Ok(Response::new(QueryReply { result, applied_index: 1, ..QueryReply::default() }))
     }
 
     async fn query_in_pieces(

@@ -85,7 +85,7 @@ impl FakeService {
             router,
             settings: settings.clone(),
             incarnation: Incarnation(1),
-            contacts: Arc::new(Contacts::default()),
+            contacts: Arc::new(Contacts::with_endless_lease()),
             notifications: notifications.clone(),
             host_pid: HostPid::default(),
             started: boot_time(),

@@ -15,8 +15,8 @@
 //! 2. Connections to other nodes and to the resource host: [`heartbeat`], [`peers`], [`host`].
 //! 3. Parts of the handle that requests and tasks share, and that handle: [`router`], [`vault`], [`access`],
 //!    [`witness`], [`planner`], [`web_login`], [`api_handle`].
-//! 4. Features: [`name_resolution`], [`power_fencing`], [`alerts`], [`storage_in_use`], [`validate`], [`volumes`],
-//!    [`live_migration`], [`metrics`], [`node_checks`], [`hooks`], [`rolling_update`], [`tasks`].
+//! 4. Features: [`name_resolution`], [`power_fencing`], [`alerts`], [`storage_in_use`], [`validate`], [`assessment`],
+//!    [`volumes`], [`live_migration`], [`metrics`], [`node_checks`], [`hooks`], [`rolling_update`], [`tasks`].
 //! 5. Entry points: [`web`], [`api`], [`event_loop`], [`server`].
 //! 6. Wiring: [`lifecycle`], and `fake` for tests.
 //!
@@ -29,6 +29,7 @@ mod access;
 mod alerts;
 mod api;
 mod api_handle;
+mod assessment;
 mod cluster_disks;
 mod event_loop;
 #[cfg(feature = "fake")]
@@ -67,9 +68,8 @@ pub use lifecycle::log_loss::announce_new_node;
 pub use lifecycle::run::run;
 pub use lifecycle::setup::{ResetOutcome, StartOptions, reset};
 pub use name_resolution::hosts_file::forget as forget_names;
-pub use runtime::published_state::LEASE_OUTAGE_FAULT;
 pub use settings::Settings;
 pub use system::logging::LogFormat;
-pub use validate::{LEADER_DISK_CHECK, LOG_LAG_CHECK, WITNESS_CHECK, WITNESS_VOTE_CHECK};
+pub use validate::{WITNESS_CHECK, WITNESS_VOTE_CHECK};
 pub use web::{WebSession, certificates, limits as web_limits};
 pub use web_login::Page;

@@ -261,7 +261,7 @@ pub struct QueryRequest {
     pub supposed: ::prost::alloc::vec::Vec<Supposition>,
     #[prost(
         oneof = "query_request::Query",
-        tags = "2, 3, 4, 5, 6, 7, 8, 9, 10, 11, 12, 13, 14, 15, 160, 161, 120, 121, 122, 123, 180, 370, 371, 340, 300, 301, 302, 303, 380, 381, 383, 384, 761, 762, 763, 780, 900, 901"
+        tags = "2, 3, 4, 5, 6, 7, 8, 9, 10, 11, 12, 13, 14, 15, 160, 161, 120, 121, 122, 123, 180, 370, 371, 340, 300, 301, 302, 303, 380, 381, 383, 384, 761, 762, 763, 780, 900, 901, 1000"
     )]
     pub query: ::core::option::Option<query_request::Query>,
 }
@@ -349,7 +349,51 @@ pub mod query_request {
         NodeChecks(super::Everything),
         #[prost(message, tag = "901")]
         Replicas(super::Everything),
+        #[prost(message, tag = "1000")]
+        Assessment(super::AssessmentQuery),
     }
+}
+/// Asks how healthy the cluster is. Without quorum, the reply comes from the state that the node has applied.
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct AssessmentQuery {
+    /// Leave out what takes long: validation, and all groups but those below.
+    #[prost(bool, tag = "1")]
+    pub brief: bool,
+    /// Names or ids. Unknown ones are ignored.
+    #[prost(string, repeated, tag = "2")]
+    pub groups: ::prost::alloc::vec::Vec<::prost::alloc::string::String>,
+}
+/// The service's verdict on the cluster, which is healthy if the freshness is CURRENT and there are no problems.
+#[non_exhaustive]
+#[derive(Clone, PartialEq, ::prost::Message)]
+pub struct Assessment {
+    #[prost(enumeration = "Freshness", tag = "1")]
+    pub freshness: i32,
+    /// The most important first.
+    #[prost(message, repeated, tag = "2")]
+    pub problems: ::prost::alloc::vec::Vec<Problem>,
+    /// The findings of validation that are worth showing beside the problems.
+    #[prost(message, repeated, tag = "3")]
+    pub warnings: ::prost::alloc::vec::Vec<Finding>,
+    /// All findings of validation.
+    #[prost(message, repeated, tag = "4")]
+    pub findings: ::prost::alloc::vec::Vec<Finding>,
+}
+/// Something that is not in its desired state.
+#[non_exhaustive]
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct Problem {
+    /// node, group, affinity, health (a health fault) or degraded (lost redundancy).
+    #[prost(string, tag = "1")]
+    pub kind: ::prost::alloc::string::String,
+    /// Name of the object; for health and degraded, a description.
+    #[prost(string, tag = "2")]
+    pub name: ::prost::alloc::string::String,
+    #[prost(string, tag = "3")]
+    pub state: ::prost::alloc::string::String,
+    /// May be empty.
+    #[prost(string, tag = "4")]
+    pub cause: ::prost::alloc::string::String,
 }
 /// A hypothetical step in a plan.
 #[derive(Clone, PartialEq, ::prost::Message)]
@@ -453,7 +497,8 @@ pub struct VoterQuery {
     pub evicted: bool,
 }
 /// Asks for the state of one object, the most frequent query. On the Unix socket it can also be sent in plain frames,
-/// without gRPC (states.rs in this crate); the reply then always comes from the node's applied state.
+/// without gRPC (states.rs in this crate); the reply then always comes from the node's applied state. With consistency
+/// LINEARIZABLE, it is refused with ERROR_CLUSTER_NO_QUORUM unless the freshness is CURRENT, or becomes so shortly.
 #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
 pub struct StateQuery {
     /// A node, a group or a resource.
@@ -553,16 +598,18 @@ pub struct ReadStep {
 }
 #[derive(Clone, PartialEq, ::prost::Message)]
 pub struct QueryReply {
-    /// The log index that the reply reflects. 0 if a state was queried with consistency LOCAL and the node holds no lease:
-    /// the reply may then be arbitrarily stale.
+    /// The log index that the reply reflects. 0 if a state was queried with consistency LOCAL and the freshness is not
+    /// CURRENT.
     #[prost(uint64, tag = "20")]
     pub applied_index: u64,
+    #[prost(enumeration = "Freshness", tag = "21")]
+    pub freshness: i32,
     /// In a streamed reply: another piece follows. If the stream ends after such a piece, the list is incomplete.
     #[prost(bool, tag = "382")]
     pub more: bool,
     #[prost(
         oneof = "query_reply::Result",
-        tags = "1, 2, 3, 4, 5, 6, 7, 8, 9, 10, 11, 160, 120, 121, 180, 370, 371, 340, 300, 301, 380, 384, 761, 762, 763, 780, 900, 901"
+        tags = "1, 2, 3, 4, 5, 6, 7, 8, 9, 10, 11, 160, 120, 121, 180, 370, 371, 340, 300, 301, 380, 384, 761, 762, 763, 780, 900, 901, 1000"
     )]
     pub result: ::core::option::Option<query_reply::Result>,
 }
@@ -626,6 +673,8 @@ pub mod query_reply {
         NodeChecks(super::NodeCheckViews),
         #[prost(message, tag = "901")]
         Replicas(super::ReplicaViews),
+        #[prost(message, tag = "1000")]
+        Assessment(super::Assessment),
     }
 }
 /// Each kind is sorted by name, except nodes, which are sorted by number. Resources are sorted by group first.
@@ -2046,6 +2095,58 @@ impl Consistency {
         match value {
             "CONSISTENCY_LINEARIZABLE" => Some(Self::Linearizable),
             "CONSISTENCY_LOCAL" => Some(Self::Local),
+            _ => None,
+        }
+    }
+}
+/// Whether the states in a reply can be trusted. If several reasons apply, the first one is given.
+#[non_exhaustive]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, PartialOrd, Ord, ::prost::Enumeration)]
+#[repr(i32)]
+pub enum Freshness {
+    /// The service has not said. Treat it like any other value but CURRENT.
+    Unspecified = 0,
+    Current = 1,
+    /// The node knows no leader with a majority.
+    NoQuorum = 2,
+    /// No node gets a lease. Nothing runs, but no node can be removed either.
+    NoLeases = 3,
+    /// The cluster still lists an earlier run of this service. The states may date from before a power loss.
+    Restarted = 4,
+    NotMember = 5,
+    /// The node has no lease. The others may have none either.
+    NoLease = 6,
+    /// With consistency LOCAL: the node's state may be older than one lease.
+    Behind = 7,
+}
+impl Freshness {
+    /// String value of the enum field names used in the ProtoBuf definition.
+    ///
+    /// The values are not transformed in any way and thus are considered stable
+    /// (if the ProtoBuf definition does not change) and safe for programmatic use.
+    pub fn as_str_name(&self) -> &'static str {
+        match self {
+            Self::Unspecified => "FRESHNESS_UNSPECIFIED",
+            Self::Current => "FRESHNESS_CURRENT",
+            Self::NoQuorum => "FRESHNESS_NO_QUORUM",
+            Self::NoLeases => "FRESHNESS_NO_LEASES",
+            Self::Restarted => "FRESHNESS_RESTARTED",
+            Self::NotMember => "FRESHNESS_NOT_MEMBER",
+            Self::NoLease => "FRESHNESS_NO_LEASE",
+            Self::Behind => "FRESHNESS_BEHIND",
+        }
+    }
+    /// Creates an enum from field names used in the ProtoBuf definition.
+    pub fn from_str_name(value: &str) -> ::core::option::Option<Self> {
+        match value {
+            "FRESHNESS_UNSPECIFIED" => Some(Self::Unspecified),
+            "FRESHNESS_CURRENT" => Some(Self::Current),
+            "FRESHNESS_NO_QUORUM" => Some(Self::NoQuorum),
+            "FRESHNESS_NO_LEASES" => Some(Self::NoLeases),
+            "FRESHNESS_RESTARTED" => Some(Self::Restarted),
+            "FRESHNESS_NOT_MEMBER" => Some(Self::NotMember),
+            "FRESHNESS_NO_LEASE" => Some(Self::NoLease),
+            "FRESHNESS_BEHIND" => Some(Self::Behind),
             _ => None,
         }
     }

@@ -1,14 +1,13 @@
 //! Warns before a command prints states that may be out of date.
 
 use super::Session;
-use super::monitoring::status::StaleState;
 use crate::args::Command;
 use crate::args::topology::node::NodeCommand;
 use crate::args::workloads::group::GroupCommand;
 use crate::args::workloads::resource::ResourceCommand;
 use crate::args::workloads::role::RoleCommand;
 use crate::render;
-use client::Refusal;
+use client::{Freshness, Refusal};
 
 /// Prints nothing with JSON output, or for `status`, which lists the cause itself.
 pub(super) async fn print(session: &Session<'_>, command: &Command) -> Result<(), Refusal> {
@@ -21,9 +20,10 @@ pub(super) async fn print(session: &Session<'_>, command: &Command) -> Result<()
     {
         session.output.print_line(&render::no_quorum_line(&cluster.time));
     } else if shows_states(command)
-        && let Some(stale) = StaleState::fetch(&session.client).await?
+        && let freshness = session.client.freshness().await?
+        && freshness != Freshness::Current
     {
-        session.output.warn(&format!("The states may be out of date: {}", stale.reason()));
+        session.output.warn(&format!("The states may be out of date: {}", freshness.reason("this node")));
     }
     Ok(())
 }

@@ -4,13 +4,10 @@
 //! Keys of a line: `service` (starts the stream; the whole state follows); `nodes`, `groups` and `events` (new or
 //! changed items); `gone` and `gone_nodes` (IDs of deleted groups and nodes); `quorum`, `problems`, `networks`,
 //! `interfaces`, `degraded` and `findings` (each whole); `name` (of the cluster); `complete` (ends the initial state);
-//! `access` (the user's rights); `lease_outage` (true while no node gets a lease); `heartbeat`.
+//! `access` (the user's rights); `freshness` (its name and reason); `heartbeat`.
 
 use crate::exit_status::Failure;
-use crate::view::{
-    EventView, FindingView, Held, NetworkInterfaceView, NetworkView, NodeView, Problem, QuorumView,
-    is_additional_finding, lease_outage,
-};
+use crate::view::{EventView, FindingView, Held, NetworkInterfaceView, NetworkView, NodeView, Problem, QuorumView};
 use axum::Extension;
 use axum::body::{Body, Bytes};
 use axum::http::header::CONTENT_TYPE;
@@ -110,11 +107,10 @@ async fn stream_findings(
 ) -> Result<(), Refusal> {
     let mut last = None;
     loop {
-        if let Ok(found) = client.validate_recently().await {
+        if let Ok(client::Assessment { problems, warnings, findings: found, .. }) = client.assessment().await {
             validated.send_if_modified(|last| std::mem::replace(last, found.clone()) != found);
-            let degraded: Vec<Problem> = found.iter().filter_map(Problem::of_finding).collect();
-            let news = found.into_iter().filter(|it| is_additional_finding(it) && Problem::of_finding(it).is_none());
-            let findings = (json!(news.map(FindingView::from).collect::<Vec<_>>()), degraded);
+            let degraded = Vec::from_iter(problems.iter().filter(|it| it.kind == "degraded").map(Problem::from));
+            let findings = (json!(warnings.into_iter().map(FindingView::from).collect::<Vec<_>>()), degraded);
             if last.as_ref() != Some(&findings) {
                 send(lines, "degraded", &findings.1).await?;
                 send(lines, "findings", &findings.0).await?;
@@ -167,9 +163,10 @@ struct GroupRow {
     held: Option<Held>,
 }
 
-impl From<client::GroupView> for GroupRow {
-    fn from(group: client::GroupView) -> GroupRow {
-        let (problem, held) = (Problem::of_group(&group, group.unwell), Held::of_group(&group));
+impl GroupRow {
+    fn new(group: client::GroupView, problems: &[client::Problem]) -> GroupRow {
+        let problem = problems.iter().find(|it| it.kind == "group" && it.name == group.name).map(Problem::from);
+        let held = Held::of_group(&group);
         let client::GroupView {
             id,
             name,
@@ -188,20 +185,19 @@ impl From<client::GroupView> for GroupRow {
     }
 }
 
-/// A node, together with what `status` reports about it.
+/// A node, and whether an administrator holds it.
 #[derive(Serialize)]
 struct NodeRow {
     #[serde(flatten)]
     view: NodeView,
-    problem: Option<Problem>,
     held: Option<Held>,
 }
 
 impl From<client::NodeView> for NodeRow {
     fn from(node: client::NodeView) -> NodeRow {
-        let (problem, held) = (Problem::of_node(&node), Held::of_node(&node));
+        let held = Held::of_node(&node);
         // The console knows the owner of each group.
-        NodeRow { view: NodeView { groups: Vec::new(), ..node.into() }, problem, held }
+        NodeRow { view: NodeView { groups: Vec::new(), ..node.into() }, held }
     }
 }
 
@@ -246,10 +242,10 @@ impl GroupStream<'_> {
     }
 
     async fn send_groups(&self, groups: Vec<client::GroupView>) -> Result<(), Refusal> {
-        let mut groups = groups.into_iter().map(GroupRow::from).peekable();
-        while groups.peek().is_some() {
-            let chunk: Vec<_> = groups.by_ref().take(GROUPS_PER_LINE).collect();
-            send(self.lines, "groups", &chunk).await?;
+        for chunk in groups.chunks(GROUPS_PER_LINE) {
+            let assessment = self.client.brief_assessment(chunk.iter().map(|it| it.id.clone()).collect()).await?;
+            let rows = chunk.iter().map(|group| GroupRow::new(group.clone(), &assessment.problems));
+            send(self.lines, "groups", &Vec::from_iter(rows)).await?;
         }
         Ok(())
     }
@@ -346,10 +342,7 @@ impl ClusterStream<'_> {
     }
 
     /// Sends the nodes that have changed since they were last sent.
-    async fn send_nodes(&mut self, mut nodes: Vec<client::NodeView>) -> Result<(), Refusal> {
-        if !nodes.is_empty() && !self.client.cluster().await?.quorum {
-            nodes.iter_mut().for_each(crate::view::forget_stale_state);
-        }
+    async fn send_nodes(&mut self, nodes: Vec<client::NodeView>) -> Result<(), Refusal> {
         // Drop the fields that change constantly.
         let steady = |node: &client::NodeView| client::NodeView {
             lease_remaining_ms: None,
@@ -366,18 +359,18 @@ impl ClusterStream<'_> {
         if changed.is_empty() { Ok(()) } else { send(self.lines, "nodes", &changed).await }
     }
 
-    /// Sends the votes, and the problems that belong to neither a group nor a node.
+    /// Sends the votes, the freshness, and the problems that belong to no group.
     async fn send_cluster(&mut self) -> Result<(), Refusal> {
-        let cluster = self.client.cluster().await?;
+        let assessment = self.client.brief_assessment(Vec::new()).await?;
+        let (cluster, freshness) = (self.client.cluster().await?, assessment.freshness());
         let nodes: Vec<client::NodeView> = self.nodes.values().cloned().collect();
-        let quorum = json!(QuorumView::new(&cluster, cluster.quorum, &nodes).with_findings(&self.findings.borrow()));
+        let quorum = QuorumView::new(&cluster, freshness != client::Freshness::NoQuorum, &nodes);
+        let quorum = json!(quorum.with_findings(&self.findings.borrow()));
         self.send_if_changed("quorum", quorum).await?;
-        self.send_if_changed("lease_outage", json!(lease_outage(&cluster).is_some())).await?;
+        let reason = freshness.reason(nodes.iter().find(|node| node.is_local).map_or("this node", |node| &node.name));
+        self.send_if_changed("freshness", json!({ "name": freshness.name(), "reason": reason })).await?;
         self.send_if_changed("name", json!(cluster.name)).await?;
-        let rules = self.client.affinity_rules().await?;
-        let faults = Problem::of_health_faults(&cluster);
-        let problems: Vec<Problem> = rules.iter().filter_map(Problem::of_rule).chain(faults).collect();
-        self.send_if_changed("problems", json!(problems)).await
+        self.send_if_changed("problems", json!(Vec::from_iter(assessment.problems.iter().map(Problem::from)))).await
     }
 
     async fn send_networks(&mut self) -> Result<(), Refusal> {

@@ -2,7 +2,7 @@
 // command line, in crates/quorate/src/wait.rs. A request that waits would end with its service, and would occupy one of
 // the browser's few connections.
 
-import { cluster, findGroup, nextChange, outage } from '../state.js';
+import { cluster, findGroup, isStateStale, nextChange } from '../state.js';
 import { sendRequest } from './operations.js';
 import { HttpError } from './session.js';
 import { sleep } from './stream.js';
@@ -160,7 +160,7 @@ const planCheck = (title, success, plan) => async () => {
     // By name, because a new group gets another ID than in the plan.
     const live = new Map([...cluster.groups.values()].map(it => [it.name, it]));
     const groups = plan.groups.map(({ name, state_after: planned }) => ({ name, planned, now: live.get(name) }));
-    if (outage || !cluster.quorum?.quorum || groups.some(it => it.now?.state === 'Pending')) return null;
+    if (isStateStale() || groups.some(it => it.now?.state === 'Pending')) return null;
     const status = JSON.stringify(groups.map(({ now }) => [now?.state, now?.owner]));
     const wrong = groups.filter(({ planned, now }) =>
         planned ? !now || now.state === 'Failed' || ![planned, 'Online'].includes(now.state) : now,

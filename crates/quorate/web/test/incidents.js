@@ -120,13 +120,13 @@ async function lossOfQuorum() {
 
 /** The demo has no firewall, so the page is given the update that its service would send. */
 async function outageOfLeases() {
-    const report = (/** @type {boolean} */ isOutage) =>
-        page.evaluate(`import('/state.js').then(state => state.applyUpdate({ lease_outage: ${isOutage} }))`);
+    const report = (/** @type {Freshness} */ freshness) =>
+        page.evaluate(`import('/state.js').then(state => state.applyUpdate(${JSON.stringify({ freshness })}))`);
     await goTo(page, 'Groups');
-    await report(true);
-    await page.getByText('No node gets a lease, so no group runs.').waitFor();
+    await report({ name: 'no_leases', reason: 'no node gets a lease' });
+    await page.getByText('The states may be out of date: no node gets a lease.').waitFor();
     await page.getByRole('gridcell', { name: 'was Online' }).first().waitFor();
-    await report(false);
+    await report({ name: 'current', reason: '' });
     await page.getByRole('gridcell', { name: 'Online', exact: true }).first().waitFor();
 }
 

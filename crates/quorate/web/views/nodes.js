@@ -11,6 +11,8 @@ export function NodesView() {
     const own = Map.groupBy(groupsByName(), group => group.owner);
     const count = (/** @type {NodeRow} */ { name }, /** @type {(group: GroupRow) => boolean} */ which) =>
         (own.get(name) ?? []).filter(which).length.toLocaleString('en');
+    const problemOf = (/** @type {NodeRow} */ { name }) =>
+        cluster.problems.find(it => it.kind === 'node' && it.name === name);
     /** @type {Column<NodeRow>[]} */
     const columns = [
         { name: 'Node', class: 'name', cell: node => node.name },
@@ -18,7 +20,7 @@ export function NodesView() {
         { name: 'Groups', class: 'number', cell: node => count(node, () => true) },
         { name: 'Problems', class: 'number', cell: node => count(node, group => Boolean(group.problem)) },
         { name: 'Vote', class: 'now', cell: node => (node.is_leader ? 'leader' : node.is_voter ? 'voter' : '') },
-        { name: 'Reason', class: 'text reason', cell: node => node.problem?.cause ?? node.held?.how },
+        { name: 'Reason', class: 'text reason', cell: node => problemOf(node)?.cause ?? node.held?.how },
         { name: 'Address', class: 'text more', cell: node => node.address },
         { name: 'Version', class: 'now more', cell: node => node.version },
     ];

@@ -7,7 +7,7 @@ import { nodeMap, voteBar } from '../components/node-map.js';
 import { failoverList, timelineChart } from '../components/timeline.js';
 import { badge, counted, timestamp, toLabel } from '../format.js';
 import { currentRoute, panelLink } from '../router.js';
-import { allHeld, allProblems, cluster } from '../state.js';
+import { allHeld, allProblems, cluster, isStateStale } from '../state.js';
 import { h } from '../vendor/preact.js';
 
 const PROBLEMS_MAX = 8;
@@ -21,7 +21,7 @@ export function OverviewView() {
     // The groups arrive last, and there may be thousands, so the nodes are shown without waiting for them.
     return [
         complete
-            ? quorum.quorum && verdict(quorum, problems.length)
+            ? !isStateStale() && verdict(quorum, problems.length)
             : h('p', { class: 'verdict', 'data-tone': 'off' }, 'Loading the groups …'),
         h('ul', { class: 'problems' }, problems.slice(0, PROBLEMS_MAX).map(problem)),
         problems.length > PROBLEMS_MAX && moreProblems(problems.slice(PROBLEMS_MAX)),

@@ -16,6 +16,9 @@ const NON_EXHAUSTIVE: &[&str] = &[
     "OnlinePeriod",
     "SearchReply",
     "SearchMatch",
+    "Assessment",
+    "Problem",
+    "Freshness",
 ];
 
 /// A crate with schemas in `proto/`, and the protobuf packages whose types it imports from another crate.
@@ -61,7 +64,7 @@ pub fn generate(crates: &Path, schemas: &Schemas, into: &Path) -> Result<(), Box
         builder = builder.extern_path(*package, *path);
     }
     for message in NON_EXHAUSTIVE {
-        builder = builder.message_attribute(format!(".quorate.client.v1.{message}"), "#[non_exhaustive]");
+        builder = builder.type_attribute(format!(".quorate.client.v1.{message}"), "#[non_exhaustive]");
     }
     builder.compile_fds(descriptors)?;
     Ok(())

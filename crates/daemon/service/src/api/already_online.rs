@@ -1,15 +1,16 @@
 //! Confirms that something is "already online" before a client is told so. After a power loss of all nodes, the state
-//! lists the dead services and their groups as up until their leases have expired. A service recognizes that time by
-//! its own earlier incarnation. The state is also stale while no node gets a lease.
+//! lists the dead services and their groups as up until their leases have expired. A service that is no member yet
+//! asks their heartbeats; one that is stale for another reason refuses.
 
 use crate::api_handle::ClientApi;
+use crate::assessment::stale_refusal;
 use crate::router::outcome_unknown;
-use crate::runtime::published_state::has_lease_outage;
-use crate::tasks::lease_outage;
+use crate::runtime::published_state::PublishedState;
 use cluster_state::State;
 use cluster_state::command::{Command, GroupCommand, ResourceCommand};
 use cluster_state::outcome::Reply;
 use model::{Attempt, GroupId, GroupState, Refusal, ResourceId, ResourceState};
+use proto::client::{Consistency, Freshness};
 use std::time::Duration;
 use tokio::time::timeout;
 
@@ -24,25 +25,29 @@ pub(super) struct Unconfirmed {
     resources: Vec<(ResourceId, ResourceState, Attempt)>,
 }
 
-/// `state` may be out of date: a service that has joined never has a predecessor again.
-pub(super) fn applies_to(api: &ClientApi, state: &State, command: &Command) -> bool {
+pub(super) fn applies_to(api: &ClientApi, latest: &PublishedState, command: &Command) -> bool {
     let claims_online = matches!(
         command,
         Command::Group(GroupCommand::Online { .. } | GroupCommand::Move { .. })
             | Command::Resource(ResourceCommand::Online { .. })
     );
-    claims_online && (!api.is_member(state) || has_lease_outage(state))
+    claims_online && api.freshness(latest, Consistency::Local) != Freshness::Current
 }
 
 /// Returns the states to confirm, if there are any. Call it before the command is executed.
 pub(super) async fn find(api: &ClientApi, command: &Command) -> Result<Option<Unconfirmed>, Refusal> {
-    let state = &api.router.read().await?.state;
+    api.router.read().await?;
+    // After a join or an election, the lease and the leader are about to come.
+    let has_settled = |_: &PublishedState, freshness| !matches!(freshness, Freshness::NoLease | Freshness::NoQuorum);
+    let (published, freshness) = api.await_freshness(Consistency::Linearizable, has_settled).await;
+    let state = &published.state;
     let is_online = |found: &Unconfirmed| found.resources.iter().any(|(_, state, _)| *state == ResourceState::Online);
     let found = group_of(state, command).map(|group| Unconfirmed::of(state, group)).filter(is_online);
-    if found.is_some() && has_lease_outage(state) {
-        return Err(lease_outage::refusal());
+    match freshness {
+        Freshness::Restarted | Freshness::NotMember => Ok(found),
+        stale if stale != Freshness::Current && found.is_some() => Err(stale_refusal(stale)),
+        _ => Ok(None),
     }
-    Ok(found.filter(|_| lists_predecessor(api, state)))
 }
 
 impl Unconfirmed {

@@ -69,25 +69,10 @@ impl wire::cluster_server::Cluster for ClientApi {
     }
 
     async fn query(&self, request: Request<wire::QueryRequest>) -> Reply<wire::QueryReply> {
-        let request = request.into_inner();
-        let local = request.consistency == wire::Consistency::Local as i32;
-        let for_state = matches!(request.query, Some(wire::query_request::Query::State(_)));
-        let reply = match self.state_for_query(&request).await {
-            Ok(published) => {
-                if let Some(reply) = self.answer_plan_query(&published, &request).await {
-                    return Ok(Response::new(reply));
-                }
-                let mut reply = query::evaluate(&published, request.query, &self.local_info());
-                if local && for_state {
-                    reply.applied_index = self.local_states().recent_index(&published);
-                }
-                reply
-            }
-            Err(refusal) => wire::QueryReply {
-                result: Some(wire::query_reply::Result::Refusal((&refusal).into())),
-                ..wire::QueryReply::default()
-            },
-        };
+        let reply = self.answer_query(request.into_inner()).await.unwrap_or_else(|refusal| wire::QueryReply {
+            result: Some(wire::query_reply::Result::Refusal((&refusal).into())),
+            ..wire::QueryReply::default()
+        });
         Ok(Response::new(reply))
     }
 
@@ -96,7 +81,7 @@ impl wire::cluster_server::Cluster for ClientApi {
     async fn query_in_pieces(&self, request: Request<wire::QueryRequest>) -> Reply<Self::QueryInPiecesStream> {
         let request = request.into_inner();
         Ok(Response::new(match self.state_for_query(&request).await {
-            Ok(published) => query::chunks::stream(self.clone(), published, request.query),
+            Ok(published) => query::chunks::stream(self.clone(), published, request),
             Err(refusal) => query::chunks::refusal(&refusal),
         }))
     }
@@ -303,7 +288,7 @@ impl ClientApi {
             Box::pin(move_targets::refresh(self, &latest.state)).await;
         }
         let mut unconfirmed = None;
-        if already_online::applies_to(self, &latest.state, &command) {
+        if already_online::applies_to(self, &latest, &command) {
             unconfirmed = Box::pin(already_online::find(self, &command)).await?;
         }
         drop(latest);
@@ -320,6 +305,21 @@ impl ClientApi {
             (Ok(outcome::Reply::Done), Some(unconfirmed)) => Box::pin(unconfirmed.confirm(self)).await,
             (result, _) => result,
         }
+    }
+
+    async fn answer_query(&self, request: wire::QueryRequest) -> Result<wire::QueryReply, Refusal> {
+        use wire::query_request::Query;
+        let consistency = request.consistency();
+        match request.query.as_ref().filter(|_| request.supposed.is_empty()) {
+            Some(Query::State(asked)) => return query::states::answer(self, asked, consistency).await,
+            Some(Query::Assessment(asked)) => return query::assessment::answer(self, asked.clone(), consistency).await,
+            _ => {}
+        }
+        let published = self.state_for_query(&request).await?;
+        if let Some(reply) = self.answer_plan_query(&published, &request).await {
+            return Ok(reply);
+        }
+        Ok(query::evaluate(&published, request.query, &self.local_info(self.freshness(&published, consistency))))
     }
 
     /// Answers from the local state, on a thread that may be busy for long.
@@ -354,12 +354,12 @@ impl ClientApi {
         Ok(Requester::from_parts(principal.account(), machine))
     }
 
-    fn local_info(&self) -> LocalInfo<'_> {
-        LocalInfo { me: self.me(), lease_remaining_ms: self.lease_remaining_ms(), last_contact_ms: self }
+    fn local_info(&self, freshness: wire::Freshness) -> LocalInfo<'_> {
+        LocalInfo { me: self.me(), freshness, lease_remaining_ms: self.lease_remaining_ms(), last_contact_ms: self }
     }
 
     pub fn local_states(&self) -> LocalStates {
-        LocalStates { latest: self.router.latest.clone(), contacts: Arc::clone(&self.contacts) }
+        LocalStates(self.clone())
     }
 
     fn lease_remaining_ms(&self) -> Option<u64> {

@@ -62,8 +62,7 @@ impl ClientApi {
             }
             _ => return None,
         };
-        let result = found.unwrap_or_else(|refusal| Found::Refusal((&refusal).into()));
-        Some(wire::QueryReply { result: Some(result), applied_index: published.state.index(), more: false })
+        Some(super::query::reply(published, self.freshness(published, request.consistency()), found))
     }
 
     async fn plan(

@@ -1,7 +1,6 @@
 //! Liveness and lease information that the heartbeat thread shares with the rest of the service.
 
 use super::recency::Recency;
-use crate::system::clock::boot_time;
 use model::{BootTime, Incarnation, NodeId};
 use std::collections::BTreeMap;
 use std::sync::Mutex;
@@ -23,6 +22,13 @@ pub struct Contacts {
 }
 
 impl Contacts {
+    #[cfg(feature = "fake")]
+    pub fn with_endless_lease() -> Contacts {
+        let contacts = Contacts { lease_until: u64::MAX.into(), ..Contacts::default() };
+        contacts.recency.record(BootTime(0), 0, BootTime(u64::MAX));
+        contacts
+    }
+
     pub fn last_seen(&self, node: NodeId) -> Option<BootTime> {
         self.last_seen.lock().expect("no thread panics with it").get(&node).copied()
     }
@@ -36,8 +42,8 @@ impl Contacts {
     }
 
     /// Returns whether a state applied up to this index is at most one lease out of date.
-    pub fn is_recent(&self, applied: u64) -> bool {
-        self.recency.covers(boot_time(), applied)
+    pub fn is_recent(&self, now: BootTime, applied: u64) -> bool {
+        self.recency.covers(now, applied)
     }
 
     pub fn quorum_confirmed(&self) -> BootTime {

@@ -64,10 +64,10 @@ mod tests {
     use super::text_format::tests::parse_page;
     use super::*;
     use cluster_state::State;
-    use cluster_state::command::{ClusterCommand, Command, DownCause, GroupCommand, MemberCommand, ResourceCommand};
+    use cluster_state::command::{Command, DownCause, GroupCommand, MemberCommand, ResourceCommand};
     use consensus::io::{Status, Voters};
-    use model::health::HealthFault;
     use model::{GroupId, Guid, Incarnation, ResourceId, VoterId};
+    use proto::client::Freshness;
     use state_fixture::{apply_ok, joined};
 
     fn with_group() -> State {
@@ -118,16 +118,15 @@ mod tests {
         assert_eq!((samples["quorate_votes_present"], samples["quorate_votes_needed"]), (3.0, 2.0));
     }
 
-    /// The alert rules and the board ignore the states of a node without quorum.
+    /// The alert rules and the board ignore the states of a node whose `quorate_quorum` is 0.
     #[test]
-    fn outage_of_leases_counts_as_loss_of_quorum() {
-        let quorum = |state| parse_page(&render(&node(), &published(state, 1), MetricsScope::All))["quorate_quorum"];
-        let mut state = with_group();
-        assert_eq!(quorum(state.clone()), 1.0);
-        let fault =
-            HealthFault { id: crate::runtime::published_state::LEASE_OUTAGE_FAULT.into(), ..HealthFault::default() };
-        apply_ok(&mut state, Command::Cluster(ClusterCommand::AddHealthFault(fault)));
-        assert_eq!(quorum(state), 0.0);
+    fn stale_states_count_as_loss_of_quorum() {
+        for (freshness, name, quorum) in [(Freshness::Current, "current", 1.0), (Freshness::NoLease, "no_lease", 0.0)] {
+            let page = render(&NodeMetrics { freshness, ..node() }, &published(with_group(), 1), MetricsScope::All);
+            let samples = parse_page(&page);
+            assert_eq!(samples["quorate_quorum"], quorum);
+            assert_eq!(samples[&format!("quorate_freshness{{state=\"{name}\"}}")], 1.0);
+        }
     }
 
     #[test]

@@ -5,9 +5,10 @@ use super::text_format::TextEncoder;
 use crate::api_handle::ClientApi;
 use crate::runtime::display::node_name;
 use crate::runtime::instruments::{COMMIT_LATENCY, LEASE_MARGINS, SYNC_LATENCY};
-use crate::runtime::published_state::{PublishedState, has_lease_outage};
+use crate::runtime::published_state::PublishedState;
 use crate::system::clock::boot_time;
 use consensus::io::Role;
+use proto::client::{Consistency, Freshness};
 use rustix::fs::statvfs;
 use std::path::Path;
 
@@ -18,6 +19,7 @@ pub struct NodeMetrics {
     pub name: String,
     pub uptime_ms: u64,
     pub member: bool,
+    pub freshness: Freshness,
     pub lease_remaining_ms: u64,
     pub peers: Vec<PeerMetrics>,
     pub database_bytes: u64,
@@ -46,6 +48,7 @@ impl NodeMetrics {
             name: settings.node_name.clone(),
             uptime_ms: since(api.started),
             member: api.is_member(state),
+            freshness: api.freshness(published, Consistency::Local),
             lease_remaining_ms: api.contacts.lease_until().since_ns(now) / 1_000_000,
             peers: peers.collect(),
             database_bytes: directory_size(&settings.log_dir()) + directory_size(&settings.state_dir.join("snapshots")),
@@ -66,7 +69,8 @@ pub fn write(text: &mut TextEncoder, node: &NodeMetrics, published: &PublishedSt
     text.add(&of::INFO, |samples| samples.add(&[&node.cluster, &node.name, model::PRODUCT_VERSION], 1));
     text.add_one(&of::UPTIME, seconds(node.uptime_ms));
     text.add_one(&of::MEMBER, u8::from(node.member));
-    text.add_one(&of::QUORUM, u8::from(status.leader.is_some() && !has_lease_outage(state)));
+    text.add_one(&of::QUORUM, u8::from(node.freshness == Freshness::Current));
+    text.add(&of::FRESHNESS, |samples| samples.add(&[&node.freshness.name()], 1));
     text.add_one(&of::LEADER, u8::from(status.role == Role::Leader));
     text.add_one(&of::LEASE, seconds(state.members().lease_ms));
     text.add_one(&of::LEASE_REMAINING, seconds(node.lease_remaining_ms));

@@ -40,7 +40,9 @@ metrics! {
     INFO Gauge "quorate_info" ["cluster" "node" "version"] "Always 1; the labels give the cluster, the node and its software version";
     UPTIME Gauge "quorate_uptime_seconds" [] "Time since the service started";
     MEMBER Gauge "quorate_member" [] "1 while this node is a member of the cluster";
-    QUORUM Gauge "quorate_quorum" [] "1 while this node knows a leader with a majority behind it, and the fault no-leases is absent";
+    QUORUM Gauge "quorate_quorum" [] "1 while this node's states are current: it knows a leader with a majority, has a lease, and keeps up with the log";
+    FRESHNESS Gauge "quorate_freshness" ["state"]
+        "1 for the present freshness of this node's states: current, no_quorum, no_leases, restarted, not_member, no_lease, behind";
     LEADER Gauge "quorate_leader" [] "1 on the leader";
     LEASE Gauge "quorate_lease_seconds" [] "Length of a lease";
     LEASE_REMAINING Gauge "quorate_lease_remaining_seconds" [] "Time left on this node's lease; at 0 the node stops its resources";

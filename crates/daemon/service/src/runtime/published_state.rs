@@ -16,15 +16,12 @@ use tokio::sync::watch;
 /// Id of the health fault that says that no node gets a lease.
 pub const LEASE_OUTAGE_FAULT: &str = "no-leases";
 
-/// Returns whether no node gets a lease, in which case the states of nodes and groups are stale.
-pub fn has_lease_outage(state: &State) -> bool {
-    state.health_faults().iter().any(|fault| fault.id == LEASE_OUTAGE_FAULT)
-}
-
 #[derive(Clone)]
 pub struct PublishedState {
     pub state: State,
     pub status: Status,
+    /// The state has [`LEASE_OUTAGE_FAULT`]. Decoding the faults would be too slow for every query.
+    pub has_lease_outage: bool,
     /// A hand-over is in progress, or has not been reported as complete yet.
     pub handing_over: bool,
     /// The service was asked to stop.
@@ -37,7 +34,7 @@ pub struct PublishedState {
     pub can_get_lease: bool,
     /// See [`Node::lagging_members`].
     pub lagging_members: Vec<NodeId>,
-    /// This node's resource host, which the state knows only from functional level 4 on.
+    /// This node's resource host, which the state knows only once the node has reported it.
     pub host: Option<HostInfo>,
 }
 
@@ -56,6 +53,7 @@ impl PublishedState {
 
     pub fn new(state: State, status: Status) -> PublishedState {
         PublishedState {
+            has_lease_outage: state.health_faults().iter().any(|fault| fault.id == LEASE_OUTAGE_FAULT),
             state,
             status,
             handing_over: false,
@@ -113,7 +111,7 @@ impl PublishedState {
             && let Some(view) = common.iter_mut().find(|view| view.name == name)
         {
             view.value = value;
-            // As in earlier releases, only the vote of the witness counts as a default.
+            // Only the vote of the witness counts as a default.
             view.is_default &= *object == Object::Cluster;
         }
     }

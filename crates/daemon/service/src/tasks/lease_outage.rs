@@ -4,12 +4,13 @@
 
 use crate::api_handle::ClientApi;
 use crate::peers::new_request_id;
-use crate::runtime::published_state::{LEASE_OUTAGE_FAULT, has_lease_outage};
+use crate::runtime::published_state::LEASE_OUTAGE_FAULT;
 use crate::system::clock::boot_time;
 use cluster_state::State;
 use cluster_state::command::{ClusterCommand, Command};
+use model::NodeId;
 use model::health::HealthFault;
-use model::{NodeId, Refusal, Win32Code};
+use proto::client::Freshness;
 use std::time::Duration;
 use tokio::time::sleep;
 
@@ -29,9 +30,9 @@ pub async fn watch(api: ClientApi) {
     loop {
         sleep(if outage_ms == 0 { IDLE_INTERVAL } else { OUTAGE_INTERVAL }).await;
         let published = api.router.latest.get();
-        if has_lease_outage(&published.state) {
+        if published.has_lease_outage {
             outage_ms = 0;
-            if api.contacts.is_recent(published.state.index()) {
+            if api.contacts.is_recent(boot_time(), published.state.index()) {
                 execute(&api, ClusterCommand::RemoveHealthFault { id: LEASE_OUTAGE_FAULT.into() }).await;
             }
             continue;
@@ -50,12 +51,6 @@ pub async fn watch(api: ClientApi) {
             }
         }
     }
-}
-
-/// Returns the refusal for a request that would succeed only because the state is stale.
-pub(crate) fn refusal() -> Refusal {
-    let message = "No node gets a lease, so no group runs; check that UDP passes between the nodes";
-    Refusal::new(Win32Code::ERROR_CLUSTER_NO_QUORUM, message).next("quorate status")
 }
 
 /// The state may list an earlier run of this service, which nobody could remove.
@@ -79,7 +74,7 @@ fn longest_lease_ms(state: &State, me: NodeId) -> u64 {
 fn fault() -> HealthFault {
     HealthFault {
         id: LEASE_OUTAGE_FAULT.into(),
-        description: "no node gets a lease, so no group runs; check that UDP passes between the nodes".into(),
+        description: Freshness::NoLeases.reason(""),
         provider: "quorate".into(),
         ..HealthFault::default()
     }

@@ -1,15 +1,15 @@
 //! Implements `quorate check`: one line and an exit status, for monitoring systems. Errors are reported in the same
 //! format.
 
-use super::status::{StaleState, fetch_service_status, fetch_status};
+use super::status::fetch_status;
 use crate::args::Global;
 use crate::args::monitoring::check::Check;
 use crate::connection;
 use crate::exit_status::{Exit, Failure};
 use crate::output::Output;
 use crate::render;
-use crate::view::{CheckStatus, CheckView, Measure, Overview, OverviewView, StatusView, lease_outage};
-use client::{Client, GroupView, Refusal};
+use crate::view::{CheckStatus, CheckView, Measure, Overview, OverviewView, StatusView};
+use client::{Assessment, Client, Consistency, Freshness, GroupView, Refusal};
 use model::{GroupState, NodeState, Win32Code};
 use std::time::Duration;
 
@@ -64,7 +64,7 @@ async fn run_check(args: &Check, global: &Global, output: &Output) -> Result<Che
     let client = connection::open(global, output).await?;
     let view = match &args.group {
         Some(group) => check_group(&client, group).await?,
-        None if args.this_node => check_node(&fetch_service_status(&client).await?),
+        None if args.this_node => check_node(client).await?,
         None => check_cluster(&client).await?,
     };
     view.with_thresholds(&args.warning, &args.critical).map_err(|error| Failure::usage(error.to_string()))
@@ -79,11 +79,7 @@ fn evaluate_cluster(service: StatusView, overview: Overview) -> CheckView {
     let is_up = |node: &&client::NodeView| matches!(node.state(), NodeState::Up | NodeState::Paused);
     let (nodes, up) = (overview.nodes.len(), overview.nodes.iter().filter(is_up).count());
     let online = overview.groups.iter().filter(|group| group.state() == GroupState::Online).count();
-    let status = match (lease_outage(&overview.cluster), overview.node_without_lease()) {
-        (Some(_), _) => CheckStatus::Critical,
-        (None, Some(_)) => CheckStatus::Warning,
-        (None, None) => CheckStatus::Ok,
-    };
+    let freshness = overview.assessment.freshness();
     let view = OverviewView::new(service, overview);
     let of_kind = |kind| view.problems.iter().filter(move |problem| problem.kind == kind);
     // Groups that are changing state or only partly online.
@@ -111,64 +107,70 @@ fn evaluate_cluster(service: StatusView, overview: Overview) -> CheckView {
         let text = format!("cluster {cluster} has no quorum: {} cannot reach a majority", view.service.node_name);
         return CheckView::new(CheckStatus::Critical, text, measures);
     }
+    // A node can have a problem although it is up, as after a failed drain. No measure counts that.
+    let of_nodes = if of_kind("node").count() > nodes - up { CheckStatus::Warning } else { CheckStatus::Ok };
     let text = match problems.is_empty() {
         true => format!("cluster {cluster} has quorum; nodes up: {up} of {nodes}, groups online: {online}"),
         false => format!("cluster {cluster}: {}", problems.join("; ")),
     };
-    CheckView::new(status, text, measures)
+    CheckView::new(status_of(freshness).max(of_nodes), text, measures)
+}
+
+/// Returns the best status that states of this freshness can have.
+fn status_of(freshness: Freshness) -> CheckStatus {
+    match freshness {
+        Freshness::Current => CheckStatus::Ok,
+        Freshness::NoQuorum | Freshness::NoLeases => CheckStatus::Critical,
+        _ => CheckStatus::Warning,
+    }
 }
 
 async fn check_group(client: &Client, name: &str) -> Result<CheckView, Refusal> {
-    let stale = StaleState::fetch(client).await?;
-    Ok(with_staleness(evaluate_group(&client.group(name).await?), stale))
+    // This read waits for the end of an election, which the assessment would report as a loss of quorum.
+    let id = client.group(name).await?.id;
+    let assessment = client.brief_assessment(vec![id.clone()]).await?;
+    Ok(evaluate_group(&client.clone().with_consistency(Consistency::Local).group(&id).await?, &assessment))
 }
 
-fn with_staleness(view: CheckView, stale: Option<StaleState>) -> CheckView {
-    let Some(stale) = stale else { return view };
-    let status = match (&stale, view.status) {
-        (StaleState::LeaseOutage(_), _) => CheckStatus::Critical,
-        (_, CheckStatus::Ok) => CheckStatus::Warning,
-        (_, status) => status,
-    };
-    let text = format!("{}, but that may be out of date: {}", view.text, stale.reason());
-    CheckView { status, text, ..view }
-}
-
-fn evaluate_group(group: &GroupView) -> CheckView {
+fn evaluate_group(group: &GroupView, assessment: &Assessment) -> CheckView {
     let should_be_online = group.persistent_state != 0;
+    let problem = assessment.problems.iter().find(|problem| problem.kind == "group");
     let status = match group.state() {
-        GroupState::Online => CheckStatus::Ok,
+        GroupState::Online if problem.is_none() => CheckStatus::Ok,
         GroupState::Failed => CheckStatus::Critical,
         GroupState::Offline if should_be_online => CheckStatus::Critical,
         _ => CheckStatus::Warning,
     };
     let cause = if group.waiting.is_empty() { &group.reason } else { &group.waiting };
-    let cause = match cause.trim_end_matches('.') {
+    let cause = match problem.map_or(cause, |problem| &problem.cause).trim_end_matches('.') {
         "" => String::new(),
         _ if status == CheckStatus::Ok => String::new(),
         // The line already says this.
         cause if cause == format!("Group \"{}\" is {}", group.name, group.state) => String::new(),
         cause => format!(": {cause}"),
     };
-    let text = format!("group {} is {} on {}{cause}", group.name, group.state, group.owner);
+    let mut text = format!("group {} is {} on {}{cause}", group.name, group.state, group.owner);
+    let freshness = assessment.freshness();
+    if freshness != Freshness::Current {
+        text += &format!(", but that may be out of date: {}", freshness.reason("this node"));
+    }
     let measures = vec![
         Measure::count("online", usize::from(group.state() == GroupState::Online)),
         Measure::count("failovers", group.failover_count as usize),
     ];
-    CheckView::new(status, text, measures)
+    CheckView::new(status.max(status_of(freshness)), text, measures)
 }
 
-fn check_node(service: &StatusView) -> CheckView {
+async fn check_node(client: Client) -> Result<CheckView, Refusal> {
+    let freshness = client.clone().with_consistency(Consistency::Local).brief_assessment(Vec::new()).await?.freshness();
+    let service = StatusView::from(client.status().await?);
     let name = &service.node_name;
-    let (status, text) = match &service.leader {
-        _ if !service.member => (CheckStatus::Critical, format!("{name} is not currently a member of the cluster")),
-        None => (CheckStatus::Critical, format!("{name} sees no leader with a majority")),
-        Some(_) if service.lease_remaining_ms.is_none() => {
-            (CheckStatus::Critical, format!("{name} has no lease, so it runs no group"))
+    let (status, text) = match freshness {
+        Freshness::Current => {
+            let leader = service.leader.as_ref().map_or(String::new(), |leader| format!(", led by {leader}"));
+            (CheckStatus::Ok, format!("{name} is a member of cluster {}{leader}", service.cluster_name))
         }
-        Some(leader) => {
-            (CheckStatus::Ok, format!("{name} is a member of cluster {}, led by {leader}", service.cluster_name))
-        }
+        stale => (CheckStatus::Critical, stale.reason(name)),
     };
     let connected = service.peers.iter().filter(|peer| peer.connected).count();
     let lag = service.commit_index.saturating_sub(service.applied_index);
@@ -178,13 +180,13 @@ fn check_node(service: &StatusView) -> CheckView {
         Measure::count("peers_connected", connected),
         Measure::seconds("uptime", service.uptime_ms),
     ];
-    CheckView::new(status, text, measures)
+    Ok(CheckView::new(status, text, measures))
 }
 
 #[cfg(test)]
 mod tests {
     use super::*;
-    use client::{LocalStatus, NodeView};
+    use client::{LocalStatus, NodeView, Problem};
 
     fn service() -> StatusView {
         let status = LocalStatus { node_name: "n1".into(), cluster_name: "C".into(), ..LocalStatus::default() };
@@ -207,49 +209,50 @@ mod tests {
         NodeView { name: name.into(), state: state.into(), is_voter: true, ..NodeView::default() }
     }
 
-    fn checked(nodes: Vec<NodeView>, groups: Vec<GroupView>, quorum: bool) -> (CheckStatus, String) {
-        let overview = Overview { nodes, groups, quorum, ..Overview::default() };
-        let view = evaluate_cluster(service(), overview).with_thresholds(&[], &[]).expect("no limits");
-        (view.status, view.text)
+    /// Each problem is a kind, a name and a state.
+    fn assessed(freshness: Freshness, problems: &[[&str; 3]]) -> Assessment {
+        let mut assessment = Assessment::default();
+        assessment.set_freshness(freshness);
+        assessment.problems.extend(problems.iter().map(|[kind, name, state]| Problem::new(kind, name, state, "")));
+        assessment
     }
 
     #[test]
     fn cluster_status_is_the_worst_of_its_parts() {
-        let nodes = |last: &str| vec![node("n1", "Up"), node("n2", "Paused"), node("n3", last)];
-        let healthy = (CheckStatus::Ok, "cluster C has quorum; nodes up: 3 of 3, groups online: 1".to_owned());
-        assert_eq!(checked(nodes("Up"), vec![group("Web", "Online", 1)], true), healthy);
-        let (status, text) = checked(nodes("Down"), vec![group("Web", "Online", 1)], true);
-        assert_eq!((status, text.as_str()), (CheckStatus::Warning, "cluster C: node n3 is Down"));
-        assert_eq!(checked(nodes("Down"), vec![group("Web", "Failed", 1)], true).0, CheckStatus::Critical);
-        assert_eq!(checked(nodes("Up"), Vec::new(), false).0, CheckStatus::Critical);
+        let checked = |last: &str, freshness, problems: &[[&str; 3]]| {
+            let nodes = vec![node("n1", "Up"), node("n2", "Paused"), node("n3", last)];
+            let (groups, assessment) = (vec![group("Web", "Online", 1)], assessed(freshness, problems));
+            let view = evaluate_cluster(service(), Overview { nodes, groups, assessment, ..Overview::default() });
+            view.with_thresholds(&[], &[]).map(|view| (view.status, view.text)).expect("no limits")
+        };
+        let healthy = "cluster C has quorum; nodes up: 3 of 3, groups online: 1";
+        assert_eq!(checked("Up", Freshness::Current, &[]), (CheckStatus::Ok, healthy.into()));
+        let down = checked("Down", Freshness::Current, &[["node", "n3", "Down"]]);
+        assert_eq!(down, (CheckStatus::Warning, "cluster C: node n3 is Down".into()));
+        assert_eq!(checked("Up", Freshness::Current, &[["node", "n2", "Paused"]]).0, CheckStatus::Warning);
+        assert_eq!(checked("Up", Freshness::Current, &[["group", "Web", "Failed"]]).0, CheckStatus::Critical);
+        assert_eq!(checked("Up", Freshness::NoLease, &[]).0, CheckStatus::Warning);
+        assert_eq!(checked("Up", Freshness::NoQuorum, &[]).0, CheckStatus::Critical);
     }
 
     #[test]
-    fn connected_node_without_lease_is_a_warning() {
-        let local = |lease_remaining_ms| vec![NodeView { is_local: true, lease_remaining_ms, ..node("n1", "Up") }];
-        assert_eq!(checked(local(Some(900)), Vec::new(), true).0, CheckStatus::Ok);
-        let text = "cluster C: node n1 is Up: it has no lease, so it runs no group".to_owned();
-        assert_eq!(checked(local(None), Vec::new(), true), (CheckStatus::Warning, text));
-    }
-
-    #[test]
-    fn every_group_is_critical_while_no_node_gets_a_lease() {
-        let status = |state, stale| with_staleness(evaluate_group(&group("Web", state, 1)), Some(stale)).status;
-        for state in ["Online", "Pending", "PartialOnline"] {
-            assert_eq!(status(state, StaleState::LeaseOutage(String::new())), CheckStatus::Critical);
-            assert_eq!(status(state, StaleState::NoLease("n1".into())), CheckStatus::Warning);
+    fn group_status_is_the_worst_of_its_state_and_the_freshness() {
+        for (state, wanted, freshness, expected) in [
+            ("Online", 1, Freshness::Current, CheckStatus::Ok),
+            ("Offline", 1, Freshness::Current, CheckStatus::Critical),
+            ("Offline", 0, Freshness::Current, CheckStatus::Warning),
+            ("Pending", 1, Freshness::Current, CheckStatus::Warning),
+            ("Failed", 1, Freshness::Current, CheckStatus::Critical),
+            ("Online", 1, Freshness::NoLease, CheckStatus::Warning),
+            ("Failed", 1, Freshness::NoLease, CheckStatus::Critical),
+            ("Online", 1, Freshness::NoLeases, CheckStatus::Critical),
+            ("Online", 1, Freshness::NoQuorum, CheckStatus::Critical),
+        ] {
+            let status = evaluate_group(&group("Web", state, wanted), &assessed(freshness, &[])).status;
+            assert_eq!(status, expected, "{state} {wanted} {freshness:?}");
         }
-        assert_eq!(status("Failed", StaleState::NoLease("n1".into())), CheckStatus::Critical);
-    }
-
-    #[test]
-    fn offline_group_is_critical_if_it_should_be_online() {
-        let status = |state, wanted| evaluate_group(&group("Web", state, wanted)).status;
-        assert_eq!(status("Online", 1), CheckStatus::Ok);
-        assert_eq!(status("Offline", 1), CheckStatus::Critical);
-        assert_eq!(status("Offline", 0), CheckStatus::Warning);
-        assert_eq!(status("Pending", 1), CheckStatus::Warning);
-        assert_eq!(status("Failed", 1), CheckStatus::Critical);
+        let unavailable = assessed(Freshness::Current, &[["group", "Web", "unavailable on n1"]]);
+        assert_eq!(evaluate_group(&group("Web", "Online", 1), &unavailable).status, CheckStatus::Warning);
     }
 
     #[test]

@@ -1,13 +1,12 @@
 //! Implements `quorate wait`. It also waits for a cluster that does not answer yet, as after a boot.
 
 use super::events::find_subject;
-use super::status::{StaleState, fetch_status};
 use crate::commands::Session;
 use crate::exit_status::{Exit, Failure};
 use crate::outcome::Outcome;
-use crate::view::OverviewView;
+use crate::view::Problem;
 use crate::{render, wait};
-use client::{ObjectKind, Reply};
+use client::{Freshness, ObjectKind, Reply};
 use model::Win32Code;
 use std::cell::Cell;
 
@@ -55,18 +54,15 @@ async fn obstacle(
     on: Option<&str>,
 ) -> Result<Option<String>, Failure> {
     let client = &session.client;
-    if objects.is_empty() {
-        let (service, overview) = fetch_status(client).await?;
-        let view = OverviewView::new(service, overview);
-        return Ok(if view.quorum {
-            view.problems.first().map(render::problem_sentence)
-        } else {
-            Some("there is no quorum".into())
-        });
+    let assessment =
+        if objects.is_empty() { client.assessment().await? } else { client.brief_assessment(Vec::new()).await? };
+    let freshness = assessment.freshness();
+    let mut first = (freshness != Freshness::Current).then(|| freshness.reason("this node"));
+    if objects.is_empty() || freshness == Freshness::NoQuorum {
+        return Ok(first.or(assessment.problems.first().map(|it| render::problem_sentence(&Problem::from(it)))));
     }
     let on = if let Some(node) = on { Some(client.node(node).await?.name) } else { None };
     let usage = |message: String| Failure::usage(message).next("quorate wait --help");
-    let mut first = StaleState::fetch(client).await?.map(StaleState::reason);
     for object in objects {
         let subject = find_subject(session, object).await?;
         let (states, now, owner) = match subject.kind {

@@ -102,10 +102,10 @@ fn no_quorum_cause(view: &QuorumView) -> String {
 pub(crate) fn problem_sentence(problem: &Problem) -> String {
     let Problem { kind, name, state, cause } = problem;
     // The name of a health fault is its description, which is a sentence already.
-    if *kind == "health" {
+    if kind == "health" {
         return format!("health fault: {name}");
     }
-    if *kind == "degraded" {
+    if kind == "degraded" {
         return name.clone();
     }
     let because = cause.as_ref().map_or(String::new(), |cause| format!(": {cause}"));
@@ -143,9 +143,7 @@ mod tests {
 
     #[test]
     fn health_fault_is_shown_as_its_description() {
-        let mut cluster = client::ClusterView { health_faults: vec![Default::default()], ..Default::default() };
-        cluster.health_faults[0].description = "the loss of n2 would stop group App".into();
-        let problem = Problem::of_health_faults(&cluster).next().unwrap();
+        let problem = Problem::from(&client::Problem::new("health", "the loss of n2 would stop group App", "", ""));
         assert_eq!(problem_sentence(&problem), "health fault: the loss of n2 would stop group App");
     }
 }

@@ -32,7 +32,7 @@ pub(crate) struct EventView {
     pub(crate) account: Option<String>,
     /// Node or remote address from which the request came.
     pub(crate) machine: Option<String>,
-    /// Kind of event, which `events --explain` describes. Null for events recorded at functional level 1.
+    /// Kind of event, which `events --explain` describes. Null for events that are stored as plain text.
     pub(crate) number: Option<u32>,
 }
 

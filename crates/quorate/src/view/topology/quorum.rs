@@ -5,9 +5,6 @@ use model::NodeState;
 use schemars::JsonSchema;
 use serde::Serialize;
 
-/// Without quorum, a node that has not been heard from for this long is shown as unreachable.
-const UNREACHABLE_AFTER_MS: u64 = 2_000;
-
 #[derive(Serialize, JsonSchema, Clone, PartialEq, Eq, Default, Debug)]
 pub(crate) struct QuorumView {
     pub(crate) quorum: bool,
@@ -89,7 +86,7 @@ impl QuorumView {
     pub(crate) fn new(cluster: &wire::ClusterView, quorum: bool, nodes: &[wire::NodeView]) -> QuorumView {
         let is_present = |node: &&&wire::NodeView| match quorum {
             true => matches!(node.state(), NodeState::Up | NodeState::Paused),
-            false => is_reachable(node),
+            false => node.is_reachable(),
         };
         let voters: Vec<&wire::NodeView> = nodes.iter().filter(|node| node.is_voter).collect();
         let names = |nodes: &mut dyn Iterator<Item = &&wire::NodeView>| nodes.map(|node| node.name.clone()).collect();
@@ -118,17 +115,6 @@ impl QuorumView {
                 votes: witness.votes,
             }),
         }
-    }
-}
-
-fn is_reachable(node: &wire::NodeView) -> bool {
-    node.is_local || node.last_contact_ms.is_some_and(|age| age < UNREACHABLE_AFTER_MS)
-}
-
-/// Corrects a node for a cluster without quorum, which cannot record that it has gone down.
-pub(crate) fn forget_stale_state(node: &mut wire::NodeView) {
-    if !is_reachable(node) && node.state() != NodeState::Down {
-        node.state = NodeState::Unknown.name().into();
     }
 }
 

@@ -12,7 +12,6 @@ use tokio::task::spawn_blocking;
 use tokio_stream::wrappers::ReceiverStream;
 use tonic::Status;
 use wire::query_reply::Result as Found;
-use wire::query_request::Query;
 
 /// Target size of a chunk, which may be exceeded by one view. Far below the message limit, yet large enough to keep the
 /// overhead low.
@@ -94,18 +93,22 @@ impl ChunkedList {
         self.0.next(published, usize::MAX).0
     }
 
-    fn next_reply(&mut self, published: &PublishedState) -> wire::QueryReply {
+    fn next_reply(&mut self, published: &PublishedState, freshness: wire::Freshness) -> wire::QueryReply {
         let (found, more) = self.0.next(published, CHUNK_BYTES);
-        wire::QueryReply { result: Some(found), applied_index: published.state.index(), more }
+        wire::QueryReply { more, ..super::reply(published, freshness, Ok(found)) }
     }
 }
 
 /// Streams the result of `query`. Chunks are built on blocking threads, because the runtime threads also serve other
 /// nodes. Building pauses while the reader is slow.
-pub fn stream(api: ClientApi, published: Arc<PublishedState>, query: Option<Query>) -> Streaming<wire::QueryReply> {
+pub fn stream(
+    api: ClientApi,
+    published: Arc<PublishedState>,
+    request: wire::QueryRequest,
+) -> Streaming<wire::QueryReply> {
     let (sender, receiver) = mpsc::channel(CHUNKS_BUFFERED);
     tokio::spawn(async move {
-        if let Err(status) = send(api, published, query, &sender).await {
+        if let Err(status) = send(api, published, request, &sender).await {
             drop(sender.send_timeout(Err(status), READER_TIMEOUT).await);
         }
     });
@@ -115,19 +118,19 @@ pub fn stream(api: ClientApi, published: Arc<PublishedState>, query: Option<Quer
 async fn send(
     api: ClientApi,
     published: Arc<PublishedState>,
-    query: Option<Query>,
+    request: wire::QueryRequest,
     sender: &mpsc::Sender<Result<wire::QueryReply, Status>>,
 ) -> Result<(), Status> {
-    let snapshot = Arc::clone(&published);
+    let (snapshot, freshness) = (Arc::clone(&published), api.freshness(&published, request.consistency()));
     let mut list = run_blocking(move || {
-        super::start(&snapshot, query, &api.local_info()).unwrap_or_else(|refusal| refused(&refusal))
+        super::start(&snapshot, request.query, &api.local_info(freshness)).unwrap_or_else(|refusal| refused(&refusal))
     })
     .await?;
     loop {
         let snapshot = Arc::clone(&published);
         let reply;
         (list, reply) = run_blocking(move || {
-            let reply = list.next_reply(&snapshot);
+            let reply = list.next_reply(&snapshot, freshness);
             (list, reply)
         })
         .await?;

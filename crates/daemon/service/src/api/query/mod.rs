@@ -1,5 +1,6 @@
-//! Evaluates one client query against one published state. Read-only, and does no I/O.
+//! Evaluates one client query against one published state. Read-only.
 
+pub(crate) mod assessment;
 pub(crate) mod chunks;
 pub(crate) mod items;
 pub(crate) mod lists;
@@ -29,9 +30,17 @@ const EVENTS_DEFAULT_LIMIT: usize = 10_000;
 const BATCH_READS_MAX: usize = 10_000;
 
 pub fn evaluate(published: &PublishedState, query: Option<Query>, local: &LocalInfo<'_>) -> wire::QueryReply {
-    let found = start(published, query, local).map(|list| list.into_result(published));
-    let result = found.unwrap_or_else(|refusal| Found::Refusal((&refusal).into()));
-    wire::QueryReply { result: Some(result), applied_index: published.state.index(), more: false }
+    reply(published, local.freshness, start(published, query, local).map(|list| list.into_result(published)))
+}
+
+/// Builds every reply that comes from a state, so that each says whether it can be trusted.
+pub fn reply(
+    published: &PublishedState,
+    freshness: wire::Freshness,
+    found: Result<Found, Refusal>,
+) -> wire::QueryReply {
+    let result = Some(found.unwrap_or_else(|refusal| Found::Refusal((&refusal).into())));
+    wire::QueryReply { result, applied_index: published.state.index(), freshness: freshness.into(), more: false }
 }
 
 /// Starts a query. The entries of a list are built later, and must come from the same published state.
@@ -93,8 +102,7 @@ fn evaluate_single(published: &PublishedState, query: Query, local: &LocalInfo<'
             lists::wrap_resource_types(vec![views::resource_type(state, &kind)])
         }
         Query::AffinityRule(named) => {
-            let rule = state.resolve_rule(&named.name)?;
-            lists::wrap_affinity_rules(vec![placement::affinity_rule(state, &rule)])
+            lists::wrap_affinity_rules(vec![placement::affinity_rule(state, &state.resolve_rule(&named.name)?)])
         }
         Query::FaultDomains(_) => fault_domains(placement::fault_domains(state)),
         Query::FaultDomain(named) => fault_domains(vec![placement::fault_domain(state, &named.name)?]),
@@ -117,8 +125,9 @@ fn evaluate_single(published: &PublishedState, query: Query, local: &LocalInfo<'
         Query::VoterLoss(request) => Found::QuorumKept(keeps_quorum(published, &request)?),
         Query::ReadBatch(request) => Found::ReadBatch(read_batch(state, request)?),
         Query::Explain(request) => Found::Explanation(explanation::view(state, &request)?),
-        // Lists are handled in `start`, and dry runs need more than this state.
+        // Lists are handled in `start`, and dry runs and assessments need more than this state.
         Query::Plan(_)
+        | Query::Assessment(_)
         | Query::Losses(_)
         | Query::Nodes(_)
         | Query::Groups(_)

@@ -1,13 +1,12 @@
 //! Fast state queries for single objects, and the connections that serve them without gRPC ([`proto::states`]).
 //!
-//! The locally applied state is a valid answer only while it is no older than one lease: this node's log may have been
-//! cut off for any length of time, whether or not it still holds its lease.
+//! A reply has no room for a warning, so a state that is not current is withheld.
 
 use super::unsupported_query;
 use crate::access::{Access, LocalStream};
-use crate::heartbeat::Contacts;
+use crate::api_handle::ClientApi;
+use crate::assessment::stale_refusal;
 use crate::runtime::display::{group_name, node_name};
-use crate::runtime::published_state::{PublishedState, StateReader};
 use cluster_state::State;
 use model::ObjectKind;
 use model::security::access::Rights;
@@ -16,20 +15,17 @@ use proto::client as wire;
 use proto::states::{PREFACE, first_question, put_answer};
 use rustix::net::{RecvFlags, recv};
 use std::io::{Error, ErrorKind, Result};
-use std::sync::Arc;
 use tokio::io::{AsyncReadExt, AsyncWriteExt, Interest};
 use tokio::net::UnixStream;
 use wire::query_reply::Result as Found;
+use wire::{Consistency, Freshness};
 
 /// Initial size of the read buffer; a request is much smaller.
 const READ_BYTES: usize = 1_024;
 
 /// Answers state queries from the state that this node has applied.
 #[derive(Clone)]
-pub struct LocalStates {
-    pub latest: StateReader,
-    pub contacts: Arc<Contacts>,
-}
+pub struct LocalStates(pub ClientApi);
 
 pub fn view(state: &State, request: &wire::StateQuery) -> std::result::Result<wire::StateView, Refusal> {
     let kind = proto::answer::object_kind_from_wire(request.kind).map_err(|_| unsupported_query())?;
@@ -59,22 +55,37 @@ pub fn view(state: &State, request: &wire::StateQuery) -> std::result::Result<wi
     }
 }
 
+/// Answers a query that came over gRPC.
+pub async fn answer(
+    api: &ClientApi,
+    request: &wire::StateQuery,
+    consistency: Consistency,
+) -> std::result::Result<wire::QueryReply, Refusal> {
+    if consistency == Consistency::Local {
+        return Ok(answer_locally(api, request, Ok(Rights::READ)));
+    }
+    api.router.read().await?;
+    let (published, freshness) = api.await_freshness(consistency, |_, it| it == Freshness::Current).await;
+    let found =
+        if freshness == Freshness::Current { view(&published.state, request) } else { Err(stale_refusal(freshness)) };
+    Ok(super::reply(&published, freshness, found.map(Found::State)))
+}
+
+/// An index of 0 tells the client to ask a quorum.
+fn answer_locally(
+    api: &ClientApi,
+    request: &wire::StateQuery,
+    allowed: std::result::Result<Rights, Refusal>,
+) -> wire::QueryReply {
+    let published = api.router.latest.get();
+    let found = allowed.and_then(|_| view(&published.state, request));
+    // Judge the freshness last, so that it covers the result.
+    let freshness = api.freshness(&published, Consistency::Local);
+    let reply = super::reply(&published, freshness, found.map(Found::State));
+    if freshness == Freshness::Current { reply } else { wire::QueryReply { applied_index: 0, ..reply } }
+}
+
 impl LocalStates {
-    /// Returns the applied index if the state is known to be recent enough, and 0 otherwise.
-    pub fn recent_index(&self, published: &PublishedState) -> u64 {
-        let applied = published.state.index();
-        if self.contacts.is_recent(applied) { applied } else { 0 }
-    }
-
-    fn respond(&self, request: &wire::StateQuery, allowed: std::result::Result<Rights, Refusal>) -> wire::QueryReply {
-        let published = self.latest.get();
-        let found = allowed.and_then(|_| view(&published.state, request));
-        let found = found.map_or_else(|refusal| Found::Refusal((&refusal).into()), Found::State);
-        // Check the recency last, so that it covers the result.
-        let applied_index = self.recent_index(&published);
-        wire::QueryReply { result: Some(found), applied_index, more: false }
-    }
-
     /// Serves requests until the client disconnects or sends invalid data.
     pub async fn serve(self, LocalStream { mut stream, principal }: LocalStream, access: Access) -> Result<()> {
         let mut preface = [0; PREFACE.len()];
@@ -91,7 +102,7 @@ impl LocalStates {
             while let Some((request, length)) =
                 first_question(&input[consumed..]).map_err(|error| Error::new(ErrorKind::InvalidData, error))?
             {
-                put_answer(&self.respond(&request, access.check(&principal, Rights::READ)), &mut output);
+                put_answer(&answer_locally(&self.0, &request, access.check(&principal, Rights::READ)), &mut output);
                 consumed += length;
             }
             input.drain(..consumed);

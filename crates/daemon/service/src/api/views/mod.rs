@@ -19,6 +19,7 @@ use proto::client as wire;
 /// Node-local information that is not part of the published state.
 pub struct LocalInfo<'a> {
     pub me: NodeId,
+    pub freshness: wire::Freshness,
     pub lease_remaining_ms: Option<u64>,
     pub last_contact_ms: &'a dyn LastContact,
 }
@@ -72,7 +73,7 @@ pub fn node(published: &PublishedState, id: NodeId, local: &LocalInfo<'_>) -> wi
     let runtime = state.node_runtime(id);
     let groups = state.groups_owned_by(id).into_iter();
     let drain = state.drain_of(id);
-    wire::NodeView {
+    let mut view = wire::NodeView {
         id: id.0,
         name: node.name.clone(),
         state: runtime.map_or(NodeState::Down, |runtime| runtime.state).to_string(),
@@ -94,7 +95,16 @@ pub fn node(published: &PublishedState, id: NodeId, local: &LocalInfo<'_>) -> wi
         drain_target: drain.and_then(|drain| drain.target).map(|target| node_name(state, target)).unwrap_or_default(),
         drain_error_code: drain.and_then(|drain| drain.error).map_or(0, |error| error.number()),
         paused_since: since(state.paused_since(id)),
+    };
+    match local.freshness {
+        // The cluster cannot record that a node has gone down.
+        wire::Freshness::NoQuorum if !view.is_reachable() && view.state() != NodeState::Down => {
+            view.state = NodeState::Unknown.to_string();
+        }
+        wire::Freshness::Restarted if view.is_local => view.state = NodeState::Joining.to_string(),
+        _ => {}
     }
+    view
 }
 
 pub fn group(state: &State, group: &GroupConfig, causes: &GroupCauses) -> wire::GroupView {

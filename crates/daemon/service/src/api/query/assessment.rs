@@ -1,0 +1,74 @@
+//! Collects what [`crate::assessment`] judges the cluster by.
+
+use crate::api::views::{self, placement};
+use crate::api_handle::ClientApi;
+use crate::assessment::problems::{Observed, assess};
+use crate::finding::finding;
+use crate::router::shutting_down;
+use crate::runtime::published_state::PublishedState;
+use model::{GroupId, Refusal, Win32Code};
+use proto::client::query_reply::Result as Found;
+use proto::client::{AssessmentQuery, Consistency, Finding, Freshness, QueryReply, Severity};
+use std::sync::Arc;
+use std::time::Duration;
+use tokio::task::spawn_blocking;
+use tokio::time::timeout;
+
+/// Timeout for validation, so that a hung machine does not hold up the rest.
+const VALIDATION_TIMEOUT: Duration = Duration::from_secs(2);
+
+pub async fn answer(api: &ClientApi, query: AssessmentQuery, consistency: Consistency) -> Result<QueryReply, Refusal> {
+    let (published, freshness) = read(api, consistency).await?;
+    // The findings come after the state, so that they cover a node that has just returned.
+    let findings = if query.brief { Vec::new() } else { Box::pin(recent_findings(api)).await };
+    let api = api.clone();
+    let build = move || {
+        let assessment = assess(Observed { findings, ..observe(&api, &published, freshness, &query) });
+        super::reply(&published, freshness, Ok(Found::Assessment(assessment)))
+    };
+    spawn_blocking(build).await.map_err(|_| shutting_down())
+}
+
+/// Falls back to the applied state if there is no quorum.
+async fn read(api: &ClientApi, consistency: Consistency) -> Result<(Arc<PublishedState>, Freshness), Refusal> {
+    // The successor in a hand-over needs a moment to find the leader, and an upgrade must raise no false alarm.
+    let has_settled =
+        |published: &PublishedState, freshness| !published.handing_over || freshness == Freshness::Current;
+    let (latest, freshness) = api.await_freshness(Consistency::Local, has_settled).await;
+    if consistency == Consistency::Local || freshness == Freshness::NoQuorum {
+        return Ok((latest, freshness));
+    }
+    match api.router.read().await {
+        Ok(published) => Ok((Arc::clone(&published), api.freshness(&published, consistency))),
+        Err(refusal) if refusal.code == Win32Code::ERROR_CLUSTER_NO_QUORUM => {
+            Ok((api.router.latest.get(), Freshness::NoQuorum))
+        }
+        Err(refusal) => Err(refusal),
+    }
+}
+
+fn observe(api: &ClientApi, published: &PublishedState, freshness: Freshness, query: &AssessmentQuery) -> Observed {
+    let (state, config, local) = (&published.state, published.state.config(), api.local_info(freshness));
+    let ids: Vec<GroupId> = match query.brief {
+        true => query.groups.iter().filter_map(|group| state.resolve_group(group).ok()).collect(),
+        false => state.groups_by_name().map(|group| group.id).collect(),
+    };
+    // Finding the causes takes a pass over all events.
+    let causes = std::cell::LazyCell::new(|| state.group_causes(ids.first().copied().filter(|_| ids.len() == 1)));
+    Observed {
+        freshness,
+        nodes: config.nodes.keys().map(|id| views::node(published, *id, &local)).collect(),
+        groups: ids.iter().filter_map(|id| Some(views::group(state, config.groups.get(id)?, &causes))).collect(),
+        rules: config.affinity_rules.values().map(|rule| placement::affinity_rule(state, rule)).collect(),
+        faults: state.health_faults(),
+        findings: Vec::new(),
+    }
+}
+
+/// A validation that times out is only a warning: a slow agent or disk is no outage, and a node that hangs is a problem
+/// already.
+async fn recent_findings(api: &ClientApi) -> Vec<Finding> {
+    let text = "problems may be missing here, because validation has timed out";
+    let timed_out = |_| vec![finding(Severity::Warning, "", "validation", text, "quorate validate")];
+    timeout(VALIDATION_TIMEOUT, api.validate_cached()).await.map_or_else(timed_out, |reply| reply.findings)
+}
