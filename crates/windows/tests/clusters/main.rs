@@ -7,6 +7,7 @@
 mod services;
 
 mod access;
+mod assessment;
 mod eviction;
 mod failures;
 mod libraries;
