@@ -283,28 +283,13 @@ pub(crate) async fn drained(session: &Session<'_>, node: &str) -> Result<client:
     let waited = session.client.wait_for_node(node, until, session.global.timeout).await;
     progress.finish();
     let now = waited.map_err(|refusal| timed_out(refusal, "Node", node, "finish draining"))?;
-    let is_down_and_empty =
-        now.drain_status != DRAIN_COMPLETED && now.state() == NodeState::Down && owns_only_copies(session, &now).await;
-    drain_result(now, is_down_and_empty)
+    drain_result(now)
 }
 
-/// Returns whether the node is known to own nothing that a drain would move.
-async fn owns_only_copies(session: &Session<'_>, node: &client::NodeView) -> bool {
-    for name in &node.groups {
-        let Ok(group) = session.client.group(name).await else { return false };
-        if session.client.value(&model::hive::join(api::keys::GROUPS, &group.id), api::copies::COPY_OF).await.is_err() {
-            return false;
-        }
-    }
-    true
-}
-
-fn drain_result(node: client::NodeView, is_down_and_empty: bool) -> Result<client::NodeView, Failure> {
+fn drain_result(node: client::NodeView) -> Result<client::NodeView, Failure> {
     let code = match node.drain_status {
         DRAIN_COMPLETED => return Ok(node),
         DRAIN_FAILED => Win32Code(node.drain_error_code),
-        // Below level 4, a node that stops loses its drain status.
-        _ if is_down_and_empty => return Ok(node),
         _ if node.state() == NodeState::Down => Win32Code::ERROR_CLUSTER_NODE_DOWN,
         _ => {
             let message = format!("Node {} was resumed while it was being drained", node.name);
@@ -423,15 +408,11 @@ mod tests {
             ("Paused", 0, 1, false),
             ("Up", 0, 0, false),
             ("Down", 0, 1, false),
-            ("Down", 0, 0, true),
+            ("Down", 2, 0, true),
         ] {
             let mut node = client::NodeView::default();
             (node.state, node.drain_status, node.groups) = (state.into(), drain_status, vec!["Web".into(); groups]);
-            assert_eq!(
-                drain_result(node, state == "Down" && groups == 0).is_ok(),
-                is_drained,
-                "{state} {drain_status} {groups}"
-            );
+            assert_eq!(drain_result(node).is_ok(), is_drained, "{state} {drain_status} {groups}");
         }
     }
 }
