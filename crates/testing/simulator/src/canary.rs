@@ -68,7 +68,6 @@ pub enum Canary {
     DropOldWitnessEarly,
     OneThreadForAllWitnesses,
     IgnoreOtherCluster,
-    IgnoreOlderHost,
     ThawWithoutLease,
     ThawLostAttempts,
     GrantToIsolatedNode,
@@ -138,10 +137,6 @@ pub const CANARIES: &[(Canary, &str)] = &[
     (Canary::DropOldWitnessEarly, "a mistyped share or endpoint replaces the working witness (witness 10)"),
     (Canary::OneThreadForAllWitnesses, "calls to a new witness wait behind a hung share (decisions 0015)"),
     (Canary::IgnoreOtherCluster, "two clusters forced out of one do not report the split brain (policies 14)"),
-    (
-        Canary::IgnoreOlderHost,
-        "an older resource host refuses a witness without saying what to restart (decisions 0017)",
-    ),
     (Canary::AcceptStaleFencingReport, "a machine that was powered off and on again counts as off (leases 23)"),
     (Canary::ThawWithoutLease, "frozen applications thaw although the node has no lease (leases 27)"),
     (Canary::ThawLostAttempts, "a node rejoins and thaws groups that have moved meanwhile (leases 29, 33)"),
@@ -203,7 +198,6 @@ impl Canary {
             Canary::DropOldWitnessEarly | Canary::OneThreadForAllWitnesses => "witness_replaced",
             Canary::CampaignFromAnyAddress => "copy_never_leads",
             Canary::IgnoreOtherCluster => "split_brain_reported",
-            Canary::IgnoreOlderHost => "older_host_says_restart",
             Canary::ForgetLostLease => "recovery_wait",
             Canary::NeverAdvanceWitness => "witness_advances",
             Canary::IgnoreDependencies => "dependents",
@@ -287,7 +281,6 @@ impl Canary {
                 profile.busy_witness = self == Canary::GiveUpOnBusyWitness;
             }
             Canary::DropOldWitnessEarly | Canary::OneThreadForAllWitnesses => profile.add(Rare::HungShare),
-            Canary::IgnoreOlderHost => profile.add(Rare::OlderHosts),
             Canary::NeverAdvanceWitness => {
                 profile.add(Rare::Witness);
                 profile.add(Rare::Quiet);

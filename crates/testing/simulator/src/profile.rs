@@ -72,8 +72,6 @@ pub(crate) struct Profile {
     pub forced_quorum: bool,
     /// Quorum is forced on the other side too, and the two clusters meet.
     pub forced_twice: bool,
-    /// The resource hosts are of the first release until the faults end.
-    pub older_hosts: bool,
     /// The nodes share two networks, one of which fails occasionally.
     pub two_networks: bool,
     /// Raft heartbeats are datagrams, and voters relay renewals to the leader, as in clusters of more than seven nodes.
@@ -131,8 +129,6 @@ pub enum Rare {
     ForcedQuorum,
     /// Quorum is forced on both sides of a partition, and the two clusters meet.
     ForcedTwice,
-    /// A witness is set up while the resource hosts are of the first release. There is no other fault.
-    OlderHosts,
     /// Raft heartbeats are datagrams, as in clusters of more than seven nodes.
     Beats,
     /// Event loops stall for a while, but the heartbeat threads keep running.
@@ -289,10 +285,6 @@ impl Profile {
                 self.add(Rare::ForcedQuorum);
                 self.forced_twice = true;
             }
-            Rare::OlderHosts => {
-                self.use_steady_witness();
-                self.older_hosts = true;
-            }
             Rare::Witness => {
                 self.witness = true;
                 self.nodes = if self.nodes > 3 { 4 } else { 2 };
@@ -372,7 +364,6 @@ impl Profile {
             hung_share: false,
             forced_quorum: false,
             forced_twice: false,
-            older_hosts: false,
             two_networks: false,
             beats: false,
             stalled_loops: false,

@@ -102,7 +102,6 @@ impl Counts {
         self.hand_overs += other.hand_overs;
         self.forced += other.forced;
         self.split_brains += other.split_brains;
-        self.unknown_types += other.unknown_types;
         self.starts += other.starts;
         self.moves += other.moves;
         self.removals += other.removals;

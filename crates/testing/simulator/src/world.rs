@@ -47,8 +47,6 @@ pub struct Counts {
     pub forced: u64,
     /// Split brains that a health fault reported.
     pub split_brains: u64,
-    /// Starts that an older resource host refused.
-    pub unknown_types: u64,
     pub starts: u64,
     pub moves: u64,
     pub removals: u64,

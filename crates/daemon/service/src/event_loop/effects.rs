@@ -86,7 +86,7 @@ impl Shell for EventLoop {
         if let HostCommand::Start(start) = &mut command {
             let refusal = crate::storage_in_use::use_current_images(start);
             self.vault.resolve_secrets(self.node.state(), start);
-            // Hosts of every release fail a start that has this error.
+            // The host fails a start that has this error.
             refusal.into_iter().for_each(|why| start.secrets.error = why);
         }
         self.host.send(command, self.node.state());

@@ -3,7 +3,7 @@
 
 use crate::event_loop::EventLoop;
 use cluster_state::command::MemberCommand;
-use model::{BootTime, NetInterfaceId, Version};
+use model::{BootTime, NetInterfaceId};
 use node::{Input, Now};
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -37,7 +37,7 @@ impl EventLoop {
     /// an adapter without a carrier is the cause.
     pub(crate) fn report_unreachable(&mut self, now: Now) {
         let (state, me) = (self.node.state(), self.host.node());
-        let Some(incarnation) = state.active_incarnation(me).filter(|_| state.version() >= Version::SECOND) else {
+        let Some(incarnation) = state.active_incarnation(me) else {
             return;
         };
         let mut broken = self.peers.unreachable_interfaces();

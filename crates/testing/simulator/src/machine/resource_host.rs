@@ -302,11 +302,10 @@ impl World {
 
     fn start_process(&mut self, node: NodeId, number: HostNumber, spec: &resource_schema::Start) {
         let boot = self.computers[&node].boot(self.now);
-        let is_refused = self.refuses_type(spec);
         let Some(host) = self.host(node, number) else { return };
         host.starts += 1;
         let (resource, attempt) = (spec.resource, spec.attempt);
-        let may_start = host.holds_lease(boot) && host.phase == Phase::Serving && !is_refused;
+        let may_start = host.holds_lease(boot) && host.phase == Phase::Serving;
         let process =
             may_start.then_some(Process { stage: ProcessStage::Starting, ended: None, hangs: false, generation: 0 });
         let (group, epoch, order) = (spec.group, spec.epoch, host.starts);

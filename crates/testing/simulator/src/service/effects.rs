@@ -75,10 +75,9 @@ impl Shell for SimulatedShell<'_> {
         }
     }
 
-    fn command_host(&mut self, mut command: HostCommand) {
+    fn command_host(&mut self, command: HostCommand) {
         let node = self.node;
-        if let HostCommand::Start(spec) = &mut command {
-            self.world.adapt_to_host(spec);
+        if let HostCommand::Start(spec) = &command {
             let boot = self.world.computers[&node].boot(self.world.now);
             let Some(service) = self.world.service(node) else { return };
             let (applied, grant) = (service.node.state().index(), service.grant);

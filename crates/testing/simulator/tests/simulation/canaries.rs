@@ -281,11 +281,6 @@ fn unreported_split_brain_is_caught() {
 }
 
 #[test]
-fn older_host_refusal_without_advice_is_caught() {
-    assert_caught(Canary::IgnoreOlderHost);
-}
-
-#[test]
 fn shared_second_vote_is_caught() {
     assert_caught(Canary::ShareSecondVote);
 }

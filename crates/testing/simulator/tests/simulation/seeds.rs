@@ -91,12 +91,6 @@ fn two_forced_clusters_raise_a_health_fault() {
 }
 
 #[test]
-fn older_host_says_what_to_restart() {
-    let counts = run(4, CHAOS_MS, &[Rare::OlderHosts]);
-    assert!(counts.unknown_types > 0, "{counts:?}");
-}
-
-#[test]
 fn same_seed_gives_the_same_run() {
     let run = || {
         let mut world = World::new(11, &Conditions::new(6_000, Canary::None), false);
