@@ -4,6 +4,7 @@ use crate::host::HostCommand;
 use crate::input::Ticket;
 use crate::internal_error::InternalError;
 use crate::leader::state_comparison::ComparisonTask;
+use crate::stop::StopEffects;
 use cluster_state::State;
 use cluster_state::command::LogCommand;
 use cluster_state::committed_batch::CommittedBatch;
@@ -39,6 +40,7 @@ pub struct Effects {
     pub comparison: Option<ComparisonTask>,
     /// Bugs that the node has survived.
     pub internal_errors: Vec<InternalError>,
+    pub stop: StopEffects,
     /// Set if this incarnation has to end.
     pub ended: Option<EndCause>,
 }

@@ -36,6 +36,8 @@ pub struct InjectedFaults {
     pub trust_elapsed_time: bool,
     /// The watchdog is changed before the cluster has stopped relying on it (violates leases 36).
     pub change_watchdog_early: bool,
+    /// A drained node leaves before the votes have moved to the nodes that stay (violates policies 14).
+    pub leave_with_vote: bool,
     pub witness: InjectedWitnessFault,
     /// Faults to inject into the state machine.
     pub policies: cluster_state::InjectedFaults,

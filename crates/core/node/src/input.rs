@@ -3,9 +3,11 @@
 use crate::host::HostEvent;
 use crate::internal_error::InternalError;
 use crate::leader::health::LeaderFault;
+use crate::stop::{LinkState, StopRequest};
 use cluster_state::command::LogCommand;
 use consensus::io::{Message, Snapshot, WitnessResponse};
 use model::{BootTime, Incarnation, NodeId, Released, Request, VoterId, WallTime};
+use std::collections::BTreeMap;
 
 /// The time of an input: the readings of this machine's two clocks, and its time zone.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Default)]
@@ -100,9 +102,14 @@ pub enum Input {
         to: NodeId,
         arrived: bool,
     },
-    /// The service is shutting down, and its host is stopping all resources in order. From now on the agent starts and
-    /// reports nothing. The node transfers its leadership, so that the shutdown needs no election.
-    Stopping,
+    /// A signal asks the service to stop.
+    Stop(StopRequest),
+    /// The links to the other nodes. Sent before each call of [`crate::Node::effects`] while the service is stopping.
+    Links(BTreeMap<NodeId, LinkState>),
+    /// The resource host has released everything, and will start nothing more (leases 9).
+    HostFinished(Released),
+    /// There is no resource host that could finish as it was told to, and nothing of one is running.
+    HostGone,
     /// Starts a hand-over, with leases of this length (leases 12 to 14). [`crate::Node::hand_over_step`] shows the
     /// progress.
     HandOver {

@@ -6,7 +6,8 @@
 //! (`membership`) runs on its own thread and communicates with the core through [`Input::Lease`], [`Effects::members`]
 //! and [`Effects::consensus_view`].
 //!
-//! Start reading at [`input`] and [`effects`], then [`Node::handle`] and [`Node::effects`].
+//! Start reading at [`input`] and [`effects`], then [`Node::handle`] and [`Node::effects`]. [`stop`] has what SIGTERM
+//! does.
 
 mod agent;
 mod apply;
@@ -22,6 +23,7 @@ pub mod quorum;
 mod requests;
 pub mod shell;
 mod snapshots;
+pub mod stop;
 pub mod timing;
 pub mod upgrade;
 
@@ -35,4 +37,5 @@ pub use leader::state_comparison::ComparisonTask;
 pub use node::{Config, Node, NodeError};
 pub use shell::Shell;
 pub use snapshots::decode::check_snapshot;
+pub use stop::{LinkState, StopCause, StopEffects, StopRequest};
 pub use upgrade::hand_over::{HandOverBlocker, HandOverStep, InheritedAttempt, InheritedState, consensus_seed};

@@ -19,13 +19,14 @@ use crate::leader::follower_lag::LagTracker;
 use crate::leader::speculation::{ProposeError, Speculation};
 use crate::leader::state_comparison::{ComparisonTask, ComparisonTimer};
 use crate::membership_link::MembershipLink;
-use crate::quorum::dynamic_quorum::{VoterPlanner, is_needed_for_quorum};
+use crate::quorum::dynamic_quorum::VoterPlanner;
 use crate::quorum::stale_log_guard::StaleLogGuard;
 use crate::quorum::witness_latency::WitnessLatency;
 use crate::quorum::witness_leases::WitnessLink;
 use crate::requests::{PendingReads, PendingRequests};
 use crate::snapshots::SnapshotSchedule;
 use crate::snapshots::decode::decode_state;
+use crate::stop::StopTracker;
 use crate::upgrade::hand_over::{HandOverTracker, InheritedState};
 use bytes::Bytes;
 use cluster_state::command::{Digest, DownCause, Form, LogCommand, MemberCommand, Reports};
@@ -104,13 +105,14 @@ pub struct Node {
     pub(crate) stale_log_guard: StaleLogGuard,
     pub(crate) state: State,
     #[cfg(feature = "fault-injection")]
-    faults: InjectedFaults,
+    pub(crate) faults: InjectedFaults,
     response_retention: DedupLimits,
     applied_term: u64,
     speculation: Speculation,
     internal_errors: Vec<InternalError>,
     pub(crate) agent: Agent,
     pub(crate) hand_overs: HandOverTracker,
+    pub(crate) stop: StopTracker,
     freeze: FreezeTracker,
     host: HostReporter,
     lost: LostNodes,
@@ -181,6 +183,7 @@ impl Node {
             internal_errors: Vec::new(),
             agent,
             hand_overs,
+            stop: StopTracker::default(),
             freeze: FreezeTracker::default(),
             host: HostReporter::default(),
             lost: LostNodes::default(),
@@ -257,12 +260,6 @@ impl Node {
         self.status.leader.map(|leader| leader.node)
     }
 
-    /// Returns true if this node must delay its shutdown, because the remaining nodes are not yet a majority without it
-    /// (policies 14).
-    pub fn is_needed_for_quorum(&self) -> bool {
-        is_needed_for_quorum(self.me, &self.state.electorate(), &self.status)
-    }
-
     /// Returns the members that have been behind the log for seconds. Only the leader knows them.
     pub fn lagging_members(&self) -> Vec<NodeId> {
         self.lag.lagging_members(self.me.node, &self.state)
@@ -327,7 +324,10 @@ impl Node {
                     self.consensus.report_snapshot(peer, arrived);
                 }
             }
-            Input::Stopping => self.handle_stopping(now.boot),
+            Input::Stop(request) => self.request_stop(now.boot, request),
+            Input::Links(links) => self.stop.links = links,
+            Input::HostFinished(released) => self.handle_host_finished(released),
+            Input::HostGone => self.handle_host_gone(),
             Input::HandOver { lease_ms } => self.start_hand_over(now.boot, lease_ms),
             Input::HandOverFailed => self.cancel_hand_over(),
             Input::Witness { witness, response } => {
@@ -372,6 +372,7 @@ impl Node {
             self.ended = Some(EndCause::LogLost(loss));
         }
         effects.ended = self.ended;
+        self.advance_stop(now.boot, &mut effects);
         effects
     }
 
@@ -416,13 +417,6 @@ impl Node {
                 self.report_internal_error(Operation::Request, error);
             }
         }
-    }
-
-    fn handle_stopping(&mut self, now: BootTime) {
-        // A successor would not know about the shutdown and would keep running.
-        self.cancel_hand_over();
-        self.agent.stop();
-        self.transfer_leadership(now);
     }
 
     fn handle_link_down(&mut self, node: NodeId) {

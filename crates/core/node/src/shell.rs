@@ -6,6 +6,7 @@ use crate::host::HostCommand;
 use crate::input::Ticket;
 use crate::internal_error::InternalError;
 use crate::leader::state_comparison::ComparisonTask;
+use crate::stop::StopEffects;
 use cluster_state::State;
 use cluster_state::command::LogCommand;
 use cluster_state::committed_batch::CommittedBatch;
@@ -40,6 +41,7 @@ pub trait Shell {
     /// Checksums the state, then responds with `Input::ChecksumComputed`.
     fn compute_checksum(&mut self, task: ComparisonTask);
     fn log_internal_error(&mut self, error: InternalError);
+    fn stop(&mut self, effects: StopEffects);
     /// Ends this incarnation and releases all of its resources.
     fn end(&mut self, cause: EndCause);
 }
@@ -70,6 +72,7 @@ impl Effects {
             shell.compute_checksum(task);
         }
         self.internal_errors.into_iter().for_each(|error| shell.log_internal_error(error));
+        shell.stop(self.stop);
         if let Some(cause) = self.ended {
             shell.end(cause);
         }

@@ -1,4 +1,4 @@
-//! Timing constants of a node: tick length, Raft election and heartbeat intervals, and the shutdown timeout.
+//! Timing constants of a node: tick length, and Raft election and heartbeat intervals.
 
 use model::VoterId;
 
@@ -15,9 +15,6 @@ const ELECTION_TICKS_MAX: usize = 10;
 pub const HEARTBEAT_TICKS: usize = 2;
 const APPEND_BYTES_MAX: u64 = 1 << 20;
 const APPENDS_IN_FLIGHT: usize = 256;
-
-/// Time that a stopping service waits for its resources to stop and for the cluster to take over its groups.
-pub const STOP_TIMEOUT_MS: u64 = 10_000;
 
 pub fn tick_ms(lease_ms: u64) -> u64 {
     (lease_ms / TICKS_PER_LEASE).clamp(TICK_MS_MIN, TICK_MS_MAX)

@@ -76,6 +76,7 @@ pub enum Canary {
     FeedWhileTerminateFails,
     ChangeWatchdogEarly,
     SkipResetWait,
+    LeaveWithVote,
 }
 
 /// All canaries, each with the rule that it breaks. `tests/simulation/rule_coverage.rs` lists the tests for the
@@ -146,6 +147,7 @@ pub const CANARIES: &[(Canary, &str)] = &[
     (Canary::FeedWhileTerminateFails, "the watchdog is fed although a service cannot be stopped (leases 35)"),
     (Canary::ChangeWatchdogEarly, "a watchdog gets a longer timeout before the cluster knows it (leases 36)"),
     (Canary::SkipResetWait, "a group starts before its last owner has been reset (leases 37)"),
+    (Canary::LeaveWithVote, "a drained node leaves before the others have a majority without it (policies 14)"),
     (Canary::OneNodeDiverges, "one node's state diverges, and the cluster detects it (policies 23)"),
 ];
 
@@ -211,6 +213,7 @@ impl Canary {
             Canary::GrantToLaggingNode => "restarted_in_time",
             Canary::ThawWithoutLease | Canary::ThawLostAttempts => "thaw_only_as_owner",
             Canary::SkipGracePeriod | Canary::StayOnOneNetwork => "healthy_nodes_stay",
+            Canary::LeaveWithVote => "stops_keep_quorum",
             Canary::RetryAsNew => "acknowledged_writes",
             Canary::OneNodeDiverges => "states_are_compared",
         })
@@ -253,6 +256,7 @@ impl Canary {
         profile.late_retries |= self == Canary::RetryAsNew;
         match self {
             Canary::ForgetLostLease => profile.freeze_timeout_s = 0,
+            Canary::LeaveWithVote => profile.add(Rare::Stops),
             Canary::SkipGracePeriod => profile.add(Rare::Pauses),
             _ => {}
         }
@@ -359,6 +363,7 @@ impl Canary {
             thaw_lost_attempts: self == Canary::ThawLostAttempts,
             trust_elapsed_time: self == Canary::TrustElapsedTime,
             change_watchdog_early: self == Canary::ChangeWatchdogEarly,
+            leave_with_vote: self == Canary::LeaveWithVote,
             witness: self.witness_fault(),
             policies,
         }

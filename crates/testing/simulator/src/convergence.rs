@@ -119,7 +119,7 @@ impl World {
             if state.active_incarnation(*node) != Some(service.incarnation) {
                 return Some(format!("node {node} is not Up"));
             }
-            if service.stopping || service.host_finished {
+            if service.node.is_stopping() || service.host_finished {
                 return Some(format!("the service of node {node} is about to end: its host has let go"));
             }
             if self.computers[node].hosts.values().any(|host| host.freeze.is_frozen()) {
@@ -145,7 +145,7 @@ impl World {
     /// Checks that a healthy node keeps its lease: no service exits by itself in a run that has no faults or only
     /// pauses, or after convergence.
     pub(crate) fn check_exit_is_justified(&mut self, node: NodeId, reason: &str) {
-        let requested = self.service(node).is_some_and(|service| service.stopping);
+        let requested = self.service(node).is_some_and(|service| service.node.is_stopping());
         let with_cluster = self.now < self.convergence.shutdown_grace_until;
         if !requested && !with_cluster && (!self.profile.faults || self.convergence.converged_since.is_some()) {
             self.fail("healthy_nodes_stay", format!("the service of node {node} ended without a fault: {reason}"));

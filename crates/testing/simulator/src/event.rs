@@ -56,6 +56,7 @@ pub(crate) enum Event {
     DiskLoss,
     Witness(WitnessEvent),
     Forced(ForcedEvent),
+    Stops(StopsEvent),
     /// The clone of a node starts or ticks.
     ClonedNode,
     /// A random service is asked to hand over.
@@ -104,6 +105,21 @@ pub(crate) enum ForcedEvent {
     ContactSurvivor { node: NodeId, service_id: ServiceId },
     /// The survivor connects to a second cluster that was forced out of the same one.
     MeetOtherCluster,
+}
+
+/// Steps of one round of orderly stops.
+#[derive(Clone, Debug)]
+pub(crate) enum StopsEvent {
+    Begin,
+    /// SIGTERM. If `restarts` is set, the service starts again as soon as it has exited.
+    Signal {
+        node: NodeId,
+        restarts: bool,
+    },
+    /// Checks whether these services have exited.
+    Await(Vec<(NodeId, ServiceId)>),
+    /// All services start again.
+    End,
 }
 
 /// Events of the quorum witness.
@@ -169,10 +185,6 @@ pub(crate) enum ServiceEvent {
         client: usize,
         try_number: u64,
     },
-    /// SIGTERM.
-    Stop,
-    /// The graceful shutdown has timed out.
-    StopTimeout,
 }
 
 #[derive(Clone, Debug)]

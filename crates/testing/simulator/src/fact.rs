@@ -118,6 +118,16 @@ pub(crate) enum Fact<'a> {
         kind: LastingFault,
         until: u64,
     },
+    /// All nodes are members. Some or all of them are about to be stopped, and there will be no other fault.
+    StopsBegin {
+        staying: &'a [NodeId],
+    },
+    /// The stopped nodes are about to start again.
+    StopsEnd,
+    /// A stopping service told its host to take offline whatever is left.
+    FinishOrdered {
+        node: NodeId,
+    },
     /// A service starts after its previous incarnation lost its lease.
     RestartedAfterLostLease {
         incarnation: Incarnation,

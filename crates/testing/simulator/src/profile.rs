@@ -98,6 +98,8 @@ pub(crate) struct Profile {
     pub scripts: bool,
     /// The administrator turns watchdog fencing on, and keeps changing its timeout.
     pub watchdogs: bool,
+    /// Some or all services are stopped in order, again and again. There is no other fault.
+    pub orderly_stops: bool,
 }
 
 /// Scenarios that occur only in some runs.
@@ -151,6 +153,8 @@ pub enum Rare {
     Scripts,
     /// As with scripts, and the nodes have watchdogs.
     Watchdogs,
+    /// Some or all services are stopped in order, again and again. There is no other fault.
+    Stops,
     /// Only harmless faults occur: no lease may expire.
     Quiet,
 }
@@ -223,7 +227,14 @@ impl Profile {
         if profile.disk_latency_ms > 0 {
             profile.disk_latency_ms = scenario_random.pick(&[SLOW_DISK_MS, 1_000, 2_000]);
         }
+        if scenario_random.chance(6) && is_ordinary && profile.has_random_faults() {
+            profile.add(Rare::Stops);
+        }
         conditions.canary.adjust_profile(&mut profile);
+        if profile.orderly_stops {
+            profile.nodes = scenario_random.weighted(&[(3, 2), (6, 3), (4, 4), (3, 5), (1, 8)]);
+            profile.witness = scenario_random.chance(40);
+        }
         profile
     }
 
@@ -265,6 +276,14 @@ impl Profile {
                 self.add(Rare::Pauses);
                 (self.only_pauses, self.faults, self.isolates_nodes) = (false, true, true);
                 (self.fault_gap_ms, self.late_percent) = (8_000, 1);
+            }
+            Rare::Stops => {
+                self.use_steady_witness();
+                self.use_default_policies();
+                (self.faults, self.orderly_stops, self.grows) = (true, true, false);
+                (self.scripts, self.watchdogs, self.forged_releases) = (false, false, false);
+                (self.unmounted_share, self.busy_witness, self.cloned_node) = (false, false, false);
+                (self.disk_latency_ms, self.resource_fault_percent) = (0, 0);
             }
             Rare::SlowWitness => self.witness_latency_ms = SLOWEST_WITNESS_MS,
             Rare::WitnessFailover => {
@@ -315,7 +334,7 @@ impl Profile {
 
     /// Returns true if the run has short, overlapping faults of all kinds.
     pub(crate) fn has_random_faults(&self) -> bool {
-        self.faults && !self.witness_failover
+        self.faults && !self.witness_failover && !self.orderly_stops
     }
 
     /// Returns how many responses the state retains. With late retries that is about one second's worth: no message is
@@ -377,6 +396,7 @@ impl Profile {
             disk_latency_ms: 0,
             scripts: false,
             watchdogs: false,
+            orderly_stops: false,
         }
     }
 }

@@ -102,6 +102,7 @@ impl Counts {
         self.hand_overs += other.hand_overs;
         self.forced += other.forced;
         self.split_brains += other.split_brains;
+        self.stops += other.stops;
         self.starts += other.starts;
         self.moves += other.moves;
         self.removals += other.removals;

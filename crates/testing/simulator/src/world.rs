@@ -47,6 +47,8 @@ pub struct Counts {
     pub forced: u64,
     /// Split brains that a health fault reported.
     pub split_brains: u64,
+    /// Services that exited because they were asked to, alone or with the cluster.
+    pub stops: u64,
     pub starts: u64,
     pub moves: u64,
     pub removals: u64,
@@ -175,6 +177,7 @@ impl World {
         self.schedule_witness_events();
         self.schedule_forced_quorum();
         self.schedule_cloned_node();
+        self.schedule_orderly_stops();
         self.schedule(self.now + AUDIT_INTERVAL, Event::Audit);
         self.schedule(self.now + self.profile.chaos_ms * MS, Event::EndFaults);
     }
@@ -332,6 +335,7 @@ impl World {
             Event::Operator => self.step_operator(),
             Event::Witness(event) => self.handle_witness(event),
             Event::Forced(event) => self.handle_forced(event),
+            Event::Stops(event) => self.handle_stops(event),
             Event::ClonedNode => self.tick_cloned_node(),
             Event::HandOver => self.start_hand_over(),
             Event::HandOverFault { node, fault } => self.inject_hand_over_fault(node, fault),

@@ -174,12 +174,13 @@ impl Node {
 
     /// Starts a hand-over. Requires a valid lease (leases 12), and the previous hand-over must be complete.
     pub(crate) fn start_hand_over(&mut self, now: BootTime, lease_ms: u64) {
+        let is_stopping = self.is_stopping();
         let hand_overs = &mut self.hand_overs;
         hand_overs.given_up = None;
         let held = self.agent.lease_until().is_some_and(|until| now < until);
         let is_idle =
             hand_overs.request.is_none() && hand_overs.to_confirm.is_none() && hand_overs.catch_up_index.is_none();
-        if !held || !is_idle || self.agent.is_stopping() || self.ended.is_some() {
+        if !held || !is_idle || is_stopping || self.ended.is_some() {
             hand_overs.given_up = Some(HandOverBlocker::Lease);
             return;
         }

@@ -4,7 +4,7 @@ use bytes::Bytes;
 use cluster_state::command::{Form, NewNode};
 use consensus::io::{LogEntry, Persist, Stored};
 use model::{GroupId, Guid, Incarnation, NodeId, ResourceId, VoterId};
-use node::{ClientResponse, Config, Effects, HostEvent, Input, Node, Now, timing};
+use node::{ClientResponse, Config, Effects, HostEvent, Input, Node, Now, StopEffects, timing};
 
 fn new_node(number: u32) -> NewNode {
     NewNode { id: NodeId(number), name: format!("n{number}"), storage: 1, address: format!("10.0.0.{number}:7400") }
@@ -50,6 +50,9 @@ pub(crate) struct Fixture {
     pub(crate) notifications: usize,
     pub(crate) gaps: usize,
     pub(crate) responses: Vec<ClientResponse>,
+    /// What the last node was to do for its stop, and whether it was to restart instead.
+    pub(crate) stops: Vec<StopEffects>,
+    pub(crate) has_ended: bool,
     /// What the leader has written.
     pub(crate) log: Vec<LogEntry>,
 }
@@ -66,6 +69,8 @@ impl Fixture {
             notifications: 0,
             gaps: 0,
             responses: Vec::new(),
+            stops: Vec::new(),
+            has_ended: false,
             log: Vec::new(),
         }
     }
@@ -99,6 +104,8 @@ impl Fixture {
         }
         if at + 1 == self.nodes.len() {
             self.notifications += effects.notifications.len();
+            self.stops.push(effects.stop);
+            self.has_ended |= effects.ended.is_some();
             self.gaps += usize::from(effects.missed_notifications);
             self.unwritten.append(&mut written);
             written = if self.last_disk_works { std::mem::take(&mut self.unwritten) } else { Vec::new() };

@@ -5,4 +5,5 @@ mod hand_over;
 mod internal_errors;
 mod joining;
 mod replay;
+mod stop;
 mod ticks;

@@ -8,6 +8,7 @@ use crate::heartbeat::MembersUpdate;
 use crate::runtime::event::EventSender;
 use crate::runtime::notifications::{IndexedUpdate, WatchUpdate, unannounced};
 use crate::runtime::published_state::PublishedState;
+use crate::system::systemd_notify;
 use cluster_state::State;
 use cluster_state::command::LogCommand;
 use cluster_state::committed_batch::CommittedBatch;
@@ -18,7 +19,8 @@ use membership::input::{ConsensusView, MembersView};
 use model::VOTERS_MAX;
 use model::level::SUPPORTED_VERSIONS;
 use node::{
-    ClientResponse, ComparisonTask, EndCause, HostCommand, Input, InternalError, Shell, SnapshotTask, Ticket, timing,
+    ClientResponse, ComparisonTask, EndCause, HostCommand, Input, InternalError, Shell, SnapshotTask, StopCause,
+    StopEffects, Ticket, timing,
 };
 use std::time::Duration;
 
@@ -67,7 +69,7 @@ impl Shell for EventLoop {
         if state.is_some() || !self.publisher.has_status_of(&self.node) {
             self.loop_state.announced.get_or_insert_with(|| self.publisher.latest());
             self.publisher
-                .publish(PublishedState { is_stopping: self.is_stop_requested(), ..PublishedState::of(&self.node) });
+                .publish(PublishedState { is_stopping: self.node.is_stopping(), ..PublishedState::of(&self.node) });
         }
     }
 
@@ -133,17 +135,32 @@ impl Shell for EventLoop {
         tracing::error!("the service ran into a bug, and continues without that step: {error}");
     }
 
-    fn end(&mut self, cause: EndCause) {
-        if self.loop_state.exit_reason.is_none() && !self.is_stopping() {
-            self.loop_state.exit_reason = Some(match self.node.state().check_runnable(SUPPORTED_VERSIONS) {
-                Err(reason) => ExitReason::Fatal(reason.to_string()),
-                // A service that was asked to stop must not start again.
-                Ok(()) if self.is_stop_requested() => {
-                    self.loop_state.health.cluster_exit.clone().unwrap_or(ExitReason::Stopped)
-                }
-                Ok(()) => ExitReason::IncarnationEnded(cause),
+    fn stop(&mut self, effects: StopEffects) {
+        for notice in effects.notices {
+            if notice.is_warning() { tracing::warn!("{notice}") } else { tracing::info!("{notice}") }
+        }
+        if effects.extend_timeout {
+            systemd_notify::extend_timeout();
+        }
+        if effects.finish_host {
+            tracing::info!("stopping: taking the resources on this node offline");
+            systemd_notify::stopping();
+            self.host.finish();
+        }
+        if let Some(cause) = effects.exit {
+            self.loop_state.exit_reason = Some(match cause {
+                StopCause::Signal => ExitReason::Stopped,
+                StopCause::Shutdown => ExitReason::ShutDown,
+                StopCause::Destruction => ExitReason::Destroyed,
             });
         }
+    }
+
+    fn end(&mut self, cause: EndCause) {
+        self.loop_state.exit_reason.get_or_insert(match self.node.state().check_runnable(SUPPORTED_VERSIONS) {
+            Err(reason) => ExitReason::Fatal(reason.to_string()),
+            Ok(()) => ExitReason::IncarnationEnded(cause),
+        });
     }
 }
 

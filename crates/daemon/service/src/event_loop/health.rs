@@ -1,25 +1,17 @@
 //! Health state that the event loop keeps next to the core, and the checks that run on each tick: the resource host's
-//! exit (`host_exit`), the service's own stop (`shutdown`), fitness to lead (`leader_transfer`) and membership
-//! (`membership_status`).
+//! exit (`host_exit`), fitness to lead (`leader_transfer`) and membership (`membership_status`).
 
-use crate::event_loop::drain::ShutdownDrain;
-use crate::event_loop::shutdown::LEADERLESS_TIMEOUT_MS;
 use crate::event_loop::{EventLoop, ExitReason};
 use membership::input::MembersView;
 use model::{BootTime, NodeId, Released};
 use node::leader::health::LeaderHealth;
+use node::stop::SILENCE_MS;
 use node::{EndCause, Input, Now};
 use std::collections::VecDeque;
 
-/// Health and shutdown state of this service. Starts empty.
+/// Health state of this service. Starts empty.
 #[derive(Default)]
 pub struct HealthState {
-    /// Set once the service is stopping. The timeouts in `shutdown` count from it.
-    pub(crate) shutdown_timer_start: Option<BootTime>,
-    pub(crate) was_asked_to_stop: bool,
-    pub(crate) drain: Option<ShutdownDrain>,
-    /// Set if the service is stopping because the whole cluster is.
-    pub(crate) cluster_exit: Option<ExitReason>,
     /// Release message of this node's host, and when it was last proposed.
     pub(crate) release: Option<(Released, BootTime)>,
     /// Time at which the host exited after releasing everything.
@@ -43,8 +35,6 @@ pub(crate) struct LoggedStatus {
     pub(crate) member: bool,
     pub(crate) leader: Option<NodeId>,
     pub(crate) non_member_since: Option<BootTime>,
-    pub(crate) vote_needed_since: Option<BootTime>,
-    pub(crate) vote_needed: bool,
     pub(crate) behind: Vec<NodeId>,
 }
 
@@ -78,8 +68,7 @@ impl EventLoop {
         self.log_membership(now.boot);
         self.check_eviction(now.boot);
         let gone = self.loop_state.health.host_exited_at;
-        if gone.is_some_and(|since| now.boot.since_ns(since) / 1_000_000 > LEADERLESS_TIMEOUT_MS) && !self.is_stopping()
-        {
+        if gone.is_some_and(|since| now.boot.since_ns(since) / 1_000_000 > SILENCE_MS) && !self.node.is_stopping() {
             tracing::error!(
                 "the resource host has released everything and stopped, and the cluster did not record that in time"
             );

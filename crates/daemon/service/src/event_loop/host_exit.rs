@@ -15,7 +15,7 @@ impl EventLoop {
     /// Proposes that this incarnation is over, because the host will start nothing more (leases 9).
     pub(crate) fn handle_host_finished(&mut self, now: Now, released: Released) {
         self.loop_state.health.release = Some((released.clone(), now.boot));
-        self.node.handle(now, Input::Proposal(node::released_command(released)));
+        self.node.handle(now, Input::HostFinished(released));
     }
 
     pub(crate) fn resend_release(&mut self, now: Now) {
@@ -36,10 +36,9 @@ impl EventLoop {
             health.host_exited_at = Some(now.boot);
             return;
         }
-        if health.shutdown_timer_start.is_some() {
+        if self.node.is_finishing() {
             tracing::error!("the resource host died while the service was stopping; everything it ran was killed");
-            self.loop_state.exit_reason = Some(ExitReason::Stopped);
-            return;
+            return self.node.handle(now, Input::HostGone);
         }
         health.host_crashes.retain(|crash| now.boot < crash.plus_ms(HOST_CRASH_WINDOW_MS));
         health.host_crashes.push_back(now.boot);

@@ -24,7 +24,7 @@ impl EventLoop {
         let Some(since) = self.loop_state.health.eviction_reported_at else { return };
         if self.node.is_member() || self.node.leader().is_some() {
             self.loop_state.health.eviction_reported_at = None;
-        } else if now >= since.plus_ms(EVICTION_CONFIRM_MS) && !self.is_stopping() {
+        } else if now >= since.plus_ms(EVICTION_CONFIRM_MS) && !self.node.is_stopping() {
             self.loop_state.exit_reason = Some(ExitReason::IncarnationEnded(EndCause::Evicted));
         }
     }
@@ -44,7 +44,7 @@ impl EventLoop {
     /// Logs changes of the leader and of this node's membership.
     pub(crate) fn log_membership(&mut self, now: BootTime) {
         let (member, leader) = (self.node.is_member(), self.node.leader());
-        let stopping = self.is_stopping();
+        let stopping = self.node.is_finishing();
         let logged = &mut self.loop_state.health.logged;
         if leader != logged.leader {
             logged.leader = leader;

@@ -3,8 +3,6 @@
 //!
 //! Disk writes and network sends are queued, so that the loop does not wait for them.
 
-pub(crate) mod cluster_shutdown;
-pub(crate) mod drain;
 pub(crate) mod effects;
 mod group_commit;
 pub(crate) mod hand_over;
@@ -14,7 +12,6 @@ pub(crate) mod leader_transfer;
 pub(crate) mod membership_status;
 pub(crate) mod network_adapters;
 pub(crate) mod peer_addresses;
-pub(crate) mod shutdown;
 pub(crate) mod split_brain;
 pub(crate) mod unreachable_interfaces;
 
@@ -31,10 +28,10 @@ use crate::system::clock::{self, ZoneOffset};
 use crate::witness::WitnessCaller;
 use hand_over::{HandOverAssets, HandOverState};
 use health::HealthState;
-use model::VOTERS_MAX;
+use model::{NodeId, VOTERS_MAX};
 use network_adapters::AdapterReporter;
 use node::timing::HEARTBEAT_TICKS;
-use node::{ClientResponse, EndCause, Input, Node, Now, Ticket};
+use node::{ClientResponse, EndCause, Input, LinkState, Node, Now, Ticket};
 use std::collections::BTreeMap;
 use std::net::SocketAddr;
 use std::sync::Arc;
@@ -181,11 +178,21 @@ impl EventLoop {
         for event in events {
             self.handle_event(now, event);
         }
+        if self.node.is_stopping() {
+            let peers = self.node.state().config().nodes.keys().filter(|node| **node != self.host.node());
+            let links = peers.map(|node| (*node, self.link_state(*node))).collect();
+            self.node.handle(now, Input::Links(links));
+        }
         let effects = self.node.effects(now);
         effects.execute(self);
-        self.check_cluster_shutdown(now);
-        self.advance_drain(now);
-        self.advance_shutdown(now.boot);
+    }
+
+    fn link_state(&self, node: NodeId) -> LinkState {
+        match self.peers.is_connected(node) {
+            true => LinkState::Connected,
+            false if self.peers.refuses_connections(node) => LinkState::Refused,
+            false => LinkState::Silent,
+        }
     }
 
     fn handle_event(&mut self, now: Now, event: Event) {
@@ -228,7 +235,7 @@ impl EventLoop {
             Event::ResourceChanged(start) => self.change_resource(*start),
             Event::NameServer(server) => self.host.set_name_server(server),
             Event::HostExited => self.handle_host_exited(now),
-            Event::CleanedUp if self.is_stopping() => self.loop_state.exit_reason = Some(ExitReason::Stopped),
+            Event::CleanedUp if self.node.is_finishing() => self.node.handle(now, Input::HostGone),
             Event::CleanedUp => self.start_host(),
             Event::PeerReturned(node) => self.peers.reconnect(node),
             Event::CutLease(until) => self.host.cut_lease(until),
@@ -241,7 +248,10 @@ impl EventLoop {
                 }
             }
             Event::AdaptersChanged(seen) => self.handle_adapters_changed(seen),
-            Event::Stop(request) => self.handle_stop_request(now, request),
+            Event::Stop(request) => {
+                self.refuse_pending_hand_over();
+                self.node.handle(now, Input::Stop(request));
+            }
             Event::HandOver(call) => self.start_hand_over(call),
             Event::NextProgramProbed(responder) => self.handle_program_probed(now, responder),
             Event::SplitBrain(seen) => self.report_split_brain(now, seen),

@@ -1,11 +1,10 @@
 //! Events that the service's threads and tasks send to the event loop.
 
-use crate::runtime::signals::StopRequest;
 use cluster_state::command::LogCommand;
 use ip_address::Interfaces;
 use model::{BootTime, NodeId, Refusal, Released, Request, VersionRange};
 use node::quorum::split_brain::SplitBrain;
-use node::{ClientResponse, Input};
+use node::{ClientResponse, Input, StopRequest};
 use resource_schema::Start;
 use std::collections::BTreeMap;
 use std::net::SocketAddr;

@@ -1,19 +1,10 @@
-//! Turns SIGTERM and SIGINT into requests for a graceful stop; SIGTERM drains the node first (DrainOnShutdown). The
-//! handlers stay installed for the whole process, including the switch from setup to normal service.
+//! Turns SIGTERM and SIGINT into requests to stop; `node::stop` decides what follows. The handlers stay installed
+//! for the whole process, including the switch from setup to normal service.
 
+use node::StopRequest;
 use std::io::Result;
 use tokio::signal::unix::{SignalKind, signal};
 use tokio::sync::watch;
-
-/// The kind of stop that was requested.
-#[derive(Clone, Copy, PartialEq, Eq, Debug, Default)]
-pub enum StopRequest {
-    /// SIGTERM: the node's groups are moved away first, if the cluster is configured for that.
-    #[default]
-    AfterDrain,
-    /// SIGINT, or a second request: resources are taken offline without a drain.
-    Immediate,
-}
 
 /// Receiver of stop requests. Every clone sees every request.
 #[derive(Clone)]

@@ -2,8 +2,9 @@
 
 use sd_notify::NotifyState;
 
-/// Extension of the stop timeout: longer than a stop takes after the drain, and than a stall between two notifications.
-pub const TIMEOUT_EXTENSION_MS: u32 = 60_000;
+/// Extension of the stop timeout: longer than the interval of the notifications, plus a stall between two of them.
+const TIMEOUT_EXTENSION_MS: u32 = 60_000;
+const _: () = assert!(4 * node::stop::STEP_TIMEOUT_MS <= TIMEOUT_EXTENSION_MS as u64);
 const EXTEND_TIMEOUT: NotifyState<'static> = NotifyState::ExtendTimeoutUsec(TIMEOUT_EXTENSION_MS * 1_000);
 
 pub fn ready(status: &str) {
@@ -21,7 +22,7 @@ pub fn stopping() {
     notify(&[NotifyState::Stopping, EXTEND_TIMEOUT]);
 }
 
-/// Extends the stop timeout. Must be repeated within [`TIMEOUT_EXTENSION_MS`], or systemd kills a service that exceeds
+/// Extends the stop timeout. Must be repeated within `TIMEOUT_EXTENSION_MS`, or systemd kills a service that exceeds
 /// its own timeout.
 pub fn extend_timeout() {
     notify(&[EXTEND_TIMEOUT]);

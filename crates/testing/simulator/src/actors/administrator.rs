@@ -15,7 +15,7 @@ pub(crate) const SHORTEST_LEASE_MS: u64 = 300;
 
 const GROUPS_MAX: usize = 6;
 const RESOURCES_MAX: usize = 4;
-const GENERIC: &str = "Generic Application";
+pub(crate) const GENERIC: &str = "Generic Application";
 const SCRIPT: &str = "Generic Script";
 
 #[derive(Clone, Copy)]

@@ -1,14 +1,14 @@
 //! The operator follows the manual's procedures, one at a time: adding a new node, evicting a node, and adding it again
 //! with an empty disk.
 
-use crate::event::{Event, ServiceEvent};
+use crate::event::Event;
 use crate::machine::clock::MS;
 use crate::machine::computer::Computer;
 use crate::machine::disk::Disk;
 use crate::world::{World, new_node};
 use cluster_state::command::{ClusterCommand, Command, LogCommand, MemberCommand, PropertyChange, PropertyScope};
 use model::{NodeId, Value, Win32Code};
-use node::ClientResponse;
+use node::{ClientResponse, StopRequest};
 use std::collections::BTreeMap;
 
 const POLL_INTERVAL: u64 = 150 * MS;
@@ -138,9 +138,8 @@ impl World {
         }
         let node = self.random.pick(&members);
         self.log(format!("the operator takes node {node} out of service"));
-        let service_id = self.computers[&node].service_id();
         self.computer(node).enabled = false;
-        self.schedule(self.now, Event::Service { node, service_id, what: ServiceEvent::Stop });
+        self.stop_service(node, StopRequest::AfterDrain, 0);
         self.operator.stage = OperatorStage::Stopping(node, self.now + 5_000 * MS);
     }
 

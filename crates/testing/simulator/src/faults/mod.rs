@@ -6,6 +6,7 @@ pub(crate) mod disk_loss;
 pub(crate) mod forced_quorum;
 pub(crate) mod forged_release;
 pub(crate) mod lasting;
+pub(crate) mod orderly_stops;
 pub(crate) mod power_fencing;
 pub(crate) mod split_brain;
 pub(crate) mod transient;

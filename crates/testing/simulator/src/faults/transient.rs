@@ -8,7 +8,7 @@ use crate::machine::resource_host::{Host, Phase};
 use crate::network::{Channel, Route};
 use crate::world::World;
 use model::NodeId;
-use node::Input;
+use node::{Input, StopRequest};
 
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 enum Fault {
@@ -97,11 +97,7 @@ impl World {
             }
             Fault::PowerLoss => self.lose_power(node),
             Fault::Fence => self.fence(node),
-            Fault::GracefulStop => {
-                let service_id = self.computers[&node].service_id();
-                let what = crate::event::ServiceEvent::Stop;
-                self.schedule(self.now, Event::Service { node, service_id, what });
-            }
+            Fault::GracefulStop => self.send_signals(node),
             Fault::StallService => {
                 let until = self.now + self.stall_time();
                 let computer = self.computer(node);
@@ -146,6 +142,21 @@ impl World {
                 let to = self.pick_victim();
                 self.feed(node, Input::TransferLeadership { to });
             }
+        }
+    }
+
+    /// Stops the node's service, sometimes with others, and sometimes without waiting for the drain.
+    fn send_signals(&mut self, node: NodeId) {
+        let has_company = self.random.chance(25);
+        for other in Vec::from_iter(self.computers.keys().copied()) {
+            if other == node || has_company && self.random.chance(60) {
+                let delay = if other == node { 0 } else { self.random.between(0, 300) * MS };
+                self.stop_service(other, StopRequest::AfterDrain, delay);
+            }
+        }
+        if self.random.chance(30) {
+            let delay = self.random.pick(&[0, 100, 2_000]) * MS;
+            self.stop_service(node, StopRequest::Immediate, delay);
         }
     }
 
@@ -201,6 +212,7 @@ impl World {
         let World { computers, random, network, .. } = self;
         let Some(computer) = computers.get_mut(&node) else { return };
         let ran = computer.service.take().is_some();
+        computer.is_off = true;
         computer.hosts.clear();
         computer.external_services.clear();
         computer.watchdog = None;

@@ -26,6 +26,7 @@ mod persistent_state;
 mod queues;
 mod recovery_wait;
 mod restarted_in_time;
+mod stops_keep_quorum;
 mod thaw_only_as_owner;
 mod thresholds;
 mod watchdog_armed;
@@ -91,6 +92,7 @@ impl Invariants {
             Box::new(queues::Queues),
             Box::new(recovery_wait::RecoveryWait::default()),
             Box::new(restarted_in_time::RestartedInTime::default()),
+            Box::new(stops_keep_quorum::StopsKeepQuorum::default()),
             Box::new(group_dependencies::GroupDependencies::default()),
             Box::new(leader_completeness::LeaderCompleteness::default()),
             Box::new(equal_states::EqualStates),

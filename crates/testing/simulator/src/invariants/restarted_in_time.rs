@@ -138,7 +138,7 @@ pub(crate) fn can_elect(scene: &Scene<'_>, nodes: &[NodeId]) -> bool {
 /// Returns true if the nodes' services and disks work and the nodes are fully connected. Always false during a graceful
 /// shutdown of any service, which has its own timeout.
 pub(super) fn are_healthy(scene: &Scene<'_>, nodes: &[NodeId]) -> bool {
-    let stops = |computer: &Computer| computer.service.as_ref().is_some_and(|service| service.stopping);
+    let stops = |computer: &Computer| computer.service.as_ref().is_some_and(|service| service.node.is_stopping());
     !scene.network.is_storming(scene.now)
         && !scene.computers.values().any(stops)
         && nodes.iter().all(|node| scene.computers.get(node).is_some_and(|computer| is_healthy(scene.now, computer)))
@@ -157,7 +157,7 @@ fn are_connected(scene: &Scene<'_>, one: NodeId, other: NodeId) -> bool {
     passes(Channel::Datagrams) && passes(Channel::Links)
 }
 
-fn should_be_online(state: &State, id: ResourceId) -> bool {
+pub(super) fn should_be_online(state: &State, id: ResourceId) -> bool {
     let Some(resource) = state.config().resources.get(&id) else { return false };
     let Some(group) = state.config().groups.get(&resource.group) else { return false };
     let persistent = resource.persistent_online.unwrap_or(group.persistent_online);

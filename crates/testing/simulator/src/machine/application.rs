@@ -61,7 +61,8 @@ impl World {
         if self.should_misbehave(2) {
             return self.hang(node, number, resource);
         }
-        let duration = self.random.between(2 * MS, 80 * MS);
+        let is_slow = self.profile.orderly_stops && self.chaos && self.random.chance(15);
+        let duration = self.random.between(2 * MS, if is_slow { 4_000 } else { 80 } * MS);
         self.schedule_process_step(node, number, resource, duration, ProcessStep::Stopped);
     }
 

@@ -23,6 +23,8 @@ pub(crate) struct Computer {
     pub founder: bool,
     /// The operator wants the service to run.
     pub enabled: bool,
+    /// The machine has lost power, and its service has not started since.
+    pub is_off: bool,
     pub clock: Clock,
     pub disk: Disk,
     pub service: Option<Service>,
@@ -51,6 +53,7 @@ impl Computer {
             storage: 1,
             founder,
             enabled: founder,
+            is_off: false,
             clock,
             disk: Disk::new(cluster, VoterId { node, storage: 1 }),
             service: None,

@@ -486,8 +486,11 @@ impl World {
 
     pub(crate) fn handle_host_exited(&mut self, node: NodeId, number: HostNumber) {
         let Some(service) = self.service(node) else { return };
-        if service.stopping || service.host_finished || service.host != number {
+        if service.host_finished || service.host != number {
             return;
+        }
+        if service.node.is_finishing() {
+            return self.feed(node, Input::HostGone);
         }
         self.feed(node, Input::Host(node::HostEvent::Died));
         self.launch_host(node);

@@ -1,6 +1,5 @@
 //! Executes the effects of a node's core in the simulated world: the simulator's implementation of [`node::Shell`].
 
-use crate::convergence::SHUTDOWN_GRACE;
 use crate::event::{Event, HostEvent, LinkItem, ServiceEvent};
 use crate::fact::Fact;
 use crate::machine::clock::MS;
@@ -14,7 +13,8 @@ use consensus::io::{Message, Persist, WitnessCall};
 use membership::input::{ConsensusView, MembersView};
 use model::{NodeId, VoterId};
 use node::{
-    ClientResponse, ComparisonTask, Effects, EndCause, HostCommand, Input, InternalError, Shell, SnapshotTask, Ticket,
+    ClientResponse, ComparisonTask, Effects, EndCause, HostCommand, Input, InternalError, Shell, SnapshotTask,
+    StopCause, StopEffects, Ticket,
 };
 
 /// The shell of one node while it executes one set of effects.
@@ -22,6 +22,7 @@ struct SimulatedShell<'a> {
     world: &'a mut World,
     node: NodeId,
     ended: Option<EndCause>,
+    exit: Option<StopCause>,
 }
 
 impl Shell for SimulatedShell<'_> {
@@ -106,6 +107,14 @@ impl Shell for SimulatedShell<'_> {
         self.world.fail("no_panic", error.to_string());
     }
 
+    fn stop(&mut self, effects: StopEffects) {
+        effects.notices.iter().for_each(|notice| self.world.log(format!("node {}: {notice}", self.node)));
+        if effects.finish_host {
+            self.world.order_finish(self.node);
+        }
+        self.exit = effects.exit;
+    }
+
     fn end(&mut self, cause: EndCause) {
         self.ended = Some(cause);
     }
@@ -132,36 +141,15 @@ impl World {
             self.observe_state(node);
             self.observe_role(node);
         }
-        let mut shell = SimulatedShell { world: self, node, ended: None };
+        let mut shell = SimulatedShell { world: self, node, ended: None, exit: None };
         effects.execute(&mut shell);
-        let ended = shell.ended;
-        if !is_left_behind {
-            self.check_cluster_shutdown(node);
-        }
-        self.check_service_exit(node, ended);
+        let SimulatedShell { ended, exit, .. } = shell;
+        self.check_service_exit(node, ended, exit);
         self.grant_itself_early(node);
         self.advance_hand_over(node);
     }
 
-    fn check_cluster_shutdown(&mut self, node: NodeId) {
-        let Some(service) = self.service(node) else { return };
-        let state = service.node.state();
-        if state.is_shut_down(node) && state.is_ready_to_stop(node) && service.node.is_member() && !service.stopping {
-            service.stops_with_cluster = true;
-            self.convergence.shutdown_grace_until = self.now + SHUTDOWN_GRACE;
-            self.stop_service(node);
-        }
-    }
-
-    fn check_service_exit(&mut self, node: NodeId, ended: Option<EndCause>) {
-        let Some(service) = self.service(node) else { return };
-        let state = service.node.state();
-        let all_nodes_down = || state.config().nodes.keys().all(|node| state.active_incarnation(*node).is_none());
-        let released = service.stopping
-            && service.host_finished
-            && !service.node.is_member()
-            && !service.node.is_needed_for_quorum()
-            && (!service.stops_with_cluster || all_nodes_down());
+    fn check_service_exit(&mut self, node: NodeId, ended: Option<EndCause>, exit: Option<StopCause>) {
         match ended {
             Some(EndCause::LogLost(LogLoss::LeftBehind { .. })) => self.stop_left_behind(node),
             Some(EndCause::LogLost(loss)) => {
@@ -170,12 +158,15 @@ impl World {
             Some(EndCause::StateDiffers) => {
                 self.fail("states_are_compared", format!("the cluster says that node {node} has another state"));
             }
-            Some(cause) if !service.stopping => {
+            Some(cause) => {
                 self.computer(node).lost_lease = cause.is_lost_lease();
                 self.exit_service(node, &format!("{cause:?}"));
             }
-            _ if released => self.exit_service(node, "it was asked to stop"),
-            _ => {}
+            None => {
+                let Some(cause) = exit else { return };
+                self.counts.stops += 1;
+                self.exit_service(node, &format!("{cause:?}"));
+            }
         }
     }
 }

@@ -65,7 +65,7 @@ impl World {
         }
         let (node, lease_ms) = (self.pick_victim(), self.random.pick(&LEASES_MS));
         let Some(service) = self.service(node) else { return };
-        if service.stopping || !service.node.is_member() {
+        if service.node.is_stopping() || !service.node.is_member() {
             return;
         }
         service.hand_over.lease_ms = lease_ms;
@@ -226,6 +226,10 @@ impl World {
         service.host = predecessor.host;
         service.host_finished = predecessor.host_finished;
         service.release_message = predecessor.release_message.clone();
+        predecessor
+            .release_message
+            .iter()
+            .for_each(|released| service.queue_input(Input::HostFinished(released.clone())));
         service.host_busy_until = predecessor.host_busy_until;
         self.take_over_host(node, &predecessor, service_id);
         self.computer(node).service = Some(service);

@@ -6,13 +6,14 @@ pub(crate) mod hand_over;
 pub(crate) mod heartbeat;
 pub(crate) mod leader_transfer;
 pub(crate) mod raft_beats;
+pub(crate) mod stop;
 
 use crate::actors::client::request_age_ms;
 use crate::canary::Canary;
 use crate::event::{Event, HostEvent, HostNumber, LinkItem, ServiceEvent, ServiceId};
 use crate::fact::Fact;
 use crate::faults::forced_quorum::PEER_WAIT_MS;
-use crate::machine::clock::{MS, RATE_NOMINAL, US};
+use crate::machine::clock::{MS, US};
 use crate::network::redundancy::ReceivePath;
 use crate::oracle::LogMirror;
 use crate::world::World;
@@ -45,9 +46,6 @@ pub(crate) struct Service {
     /// The host's release message. It is proposed at each tick until it is applied, as in the daemon's
     /// `service::event_loop::host_exit`.
     pub release_message: Option<Released>,
-    pub stopping: bool,
-    /// The service stops as part of a cluster shutdown, and waits until the other nodes have released too.
-    pub stops_with_cluster: bool,
     pub view: ConsensusView,
     inbox: Vec<Input>,
     step_scheduled: bool,
@@ -125,8 +123,6 @@ impl Service {
             host: 0,
             host_finished: false,
             release_message: None,
-            stopping: false,
-            stops_with_cluster: false,
             view: ConsensusView::default(),
             inbox: Vec::new(),
             step_scheduled: false,
@@ -185,7 +181,7 @@ impl World {
         let index = service.observed_index;
         self.log(format!("node {node}: the service starts as {incarnation}, with the state at {index}"));
         let computer = self.computer(node);
-        computer.starting = false;
+        (computer.starting, computer.is_off) = (false, false);
         computer.service = Some(service);
         self.state_loaded(node);
         self.schedule_contact_survivor(node, service_id);
@@ -225,7 +221,7 @@ impl World {
                 if let Some(service) = self.service(node) {
                     service.host_finished = true;
                     service.release_message = Some(released.clone());
-                    self.feed(node, Input::Proposal(node::released_command(released)));
+                    self.feed(node, Input::HostFinished(released));
                 }
             }
             ServiceEvent::Exec => self.replace_program(node),
@@ -245,8 +241,6 @@ impl World {
                 let ticket = self.issue_ticket(node, TicketWaiter { client, try_number, floor });
                 self.feed(node, Input::Read { ticket });
             }
-            ServiceEvent::Stop => self.stop_service(node),
-            ServiceEvent::StopTimeout => self.exit_service(node, "it did not get done with stopping"),
         }
     }
 
@@ -302,6 +296,11 @@ impl World {
                 service.grant = Some((until, index));
             }
             service.node.handle(now, input);
+        }
+        let links = service.node.is_stopping().then(|| self.link_states(node));
+        let Some(service) = self.service(node) else { return };
+        if let Some(links) = links {
+            service.node.handle(now, Input::Links(links));
         }
         let effects = service.node.effects(now);
         self.execute_effects(node, effects);
@@ -396,20 +395,7 @@ impl World {
         }
     }
 
-    // Shutdown and exit of the service.
-
-    pub(crate) fn stop_service(&mut self, node: NodeId) {
-        let Some(service) = self.service(node) else { return };
-        if std::mem::replace(&mut service.stopping, true) {
-            return;
-        }
-        let service_id = service.service_id;
-        self.log(format!("node {node} is asked to stop"));
-        self.feed(node, Input::Stopping);
-        self.send_to_host(node, HostEvent::Finish);
-        let limit = self.now + timing::STOP_TIMEOUT_MS * MS * RATE_NOMINAL / crate::machine::clock::RATE_MIN;
-        self.schedule(limit, Event::Service { node, service_id, what: ServiceEvent::StopTimeout });
-    }
+    // Exit of the service.
 
     /// Handles a voluntary exit of the process and schedules its restart.
     pub(crate) fn exit_service(&mut self, node: NodeId, reason: &str) {

@@ -352,6 +352,11 @@ fn unreported_watchdog_change_is_caught() {
 }
 
 #[test]
+fn stop_that_takes_the_quorum_along_is_caught() {
+    assert_caught_within(simulator::run::CHAOS_MS, Canary::LeaveWithVote);
+}
+
+#[test]
 fn start_before_the_reset_is_caught() {
     assert_caught_within(simulator::run::CHAOS_MS, Canary::SkipResetWait);
 }

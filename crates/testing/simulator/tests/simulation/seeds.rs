@@ -80,6 +80,12 @@ fn isolated_nodes_rejoin_with_only_their_own_groups() {
 }
 
 #[test]
+fn orderly_stops_leave_the_others_their_quorum() {
+    let counts = run(QUIET_SEEDS, simulator::run::CHAOS_MS, &[Rare::Stops]);
+    assert!(counts.stops > 3 * QUIET_SEEDS, "{counts:?}");
+}
+
+#[test]
 fn hung_witness_share_is_replaced() {
     run(4, 2 * simulator::run::CHAOS_MS, &[Rare::HungShare]);
 }

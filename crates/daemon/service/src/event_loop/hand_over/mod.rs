@@ -80,7 +80,7 @@ impl EventLoop {
         {
             return Err(refusal("This service is already being replaced").next("quorate status"));
         }
-        if self.is_stop_requested() {
+        if self.node.is_stopping() {
             return Err(stopping_refusal());
         }
         if self.host.has_finished() || !self.node.is_member() {
@@ -118,12 +118,8 @@ impl EventLoop {
         }
     }
 
-    /// Aborts the hand-over because the service was asked to stop; a successor would not know that and would keep
-    /// running.
-    pub(crate) fn abort_hand_over(&mut self, now: Now) {
-        if self.node.hand_over_step(now.boot) != HandOverStep::None {
-            self.node.handle(now, Input::HandOverFailed);
-        }
+    /// Answers the caller of a hand-over that a request to stop has cancelled.
+    pub(crate) fn refuse_pending_hand_over(&mut self) {
         if self.loop_state.hand_over.responder.is_some() {
             self.refuse_hand_over(stopping_refusal());
         }

@@ -1,0 +1,90 @@
+//! The course of a stop on the last of three nodes, from each of its causes.
+
+use crate::fixture::Fixture;
+use cluster_state::command::{ClusterCommand, Command};
+use model::{Incarnation, NodeId, ReleaseCause, Released};
+use node::{Input, LinkState, StopCause, StopRequest};
+
+fn running() -> Fixture {
+    let mut fixture = Fixture::new();
+    (1..=3).for_each(|node| fixture.make_host_ready(node));
+    fixture.advance(3_000);
+    let links = [1, 2].map(|node| (NodeId(node), LinkState::Connected));
+    send(&mut fixture, Input::Links(links.into()));
+    fixture
+}
+
+fn send(fixture: &mut Fixture, input: Input) {
+    fixture.nodes[2].handle(fixture.now, input);
+    fixture.advance(300);
+}
+
+fn command(fixture: &mut Fixture, command: ClusterCommand) {
+    send(fixture, Input::Proposal(Command::Cluster(command).into()));
+}
+
+fn released(node: u32) -> Released {
+    let incarnation = Incarnation(node.into());
+    Released { node: NodeId(node), incarnation, cause: ReleaseCause::Stopped, groups: Vec::new() }
+}
+
+/// Returns how often the host was told to finish, and the exit.
+fn progress(fixture: &Fixture) -> (usize, Option<StopCause>) {
+    (fixture.stops.iter().filter(|stop| stop.finish_host).count(), fixture.stops.iter().find_map(|stop| stop.exit))
+}
+
+#[test]
+fn sigterm_announces_then_finishes_the_host_then_exits() {
+    let mut fixture = running();
+    send(&mut fixture, Input::Stop(StopRequest::AfterDrain));
+    assert!(fixture.nodes[0].state().is_about_to_stop(NodeId(3)));
+    assert_eq!(progress(&fixture), (1, None));
+    send(&mut fixture, Input::HostFinished(released(3)));
+    assert_eq!(progress(&fixture), (1, Some(StopCause::Signal)));
+    assert!(!fixture.is_up(3) && !fixture.has_ended);
+}
+
+#[test]
+fn second_signal_ends_the_drain() {
+    let mut fixture = running();
+    fixture.last_is_reachable = false;
+    send(&mut fixture, Input::Stop(StopRequest::AfterDrain));
+    assert_eq!(progress(&fixture), (0, None));
+    send(&mut fixture, Input::Stop(StopRequest::Immediate));
+    assert_eq!(progress(&fixture), (1, None));
+    send(&mut fixture, Input::HostGone);
+    assert_eq!(progress(&fixture), (1, Some(StopCause::Signal)));
+}
+
+#[test]
+fn service_that_loses_its_lease_during_the_drain_does_not_restart() {
+    let mut fixture = running();
+    fixture.last_is_reachable = false;
+    send(&mut fixture, Input::Stop(StopRequest::AfterDrain));
+    send(&mut fixture, Input::LeaseEnded);
+    assert_eq!((progress(&fixture), fixture.has_ended), ((0, Some(StopCause::Signal)), false));
+}
+
+#[test]
+fn node_exits_from_a_shutdown_when_all_have_released() {
+    let mut fixture = running();
+    command(&mut fixture, ClusterCommand::Shutdown);
+    // The machine powers off as well.
+    send(&mut fixture, Input::Stop(StopRequest::AfterDrain));
+    assert_eq!(progress(&fixture), (0, None), "n1 still has to stop its group");
+    send(&mut fixture, Input::ProposeReleased(released(1)));
+    send(&mut fixture, Input::HostFinished(released(3)));
+    assert_eq!(progress(&fixture), (1, None), "n2 needs a majority for its release");
+    send(&mut fixture, Input::ProposeReleased(released(2)));
+    assert_eq!(progress(&fixture), (1, Some(StopCause::Shutdown)));
+}
+
+#[test]
+fn destruction_takes_effect_during_another_stop() {
+    let mut fixture = running();
+    send(&mut fixture, Input::Stop(StopRequest::Immediate));
+    command(&mut fixture, ClusterCommand::Destroy);
+    (1..=2).for_each(|node| send(&mut fixture, Input::ProposeReleased(released(node))));
+    send(&mut fixture, Input::HostFinished(released(3)));
+    assert_eq!(progress(&fixture), (1, Some(StopCause::Destruction)));
+}
