@@ -12,6 +12,7 @@ pub mod history;
 pub mod hooks;
 pub mod https;
 pub mod keys;
+pub mod migration;
 pub mod name_server;
 pub mod new_ids;
 pub mod node_check;

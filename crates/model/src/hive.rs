@@ -128,6 +128,25 @@ impl Hive {
         Ok(())
     }
 
+    /// Gives a subkey of the existing key `parent` a name that is valid and free.
+    pub fn rename_key(&mut self, parent: &str, name: &str, new_name: &str, now: WallTime) {
+        let parent = self.existing_key_mut(parent);
+        if let Some(mut key) = parent.subkeys.remove(&Probe::new(name)) {
+            Arc::make_mut(&mut key).name = Arc::from(new_name);
+            parent.subkeys.insert(fold(new_name), key);
+            parent.last_write = now;
+        }
+    }
+
+    /// Like [`Hive::rename_key`], for a value.
+    pub fn rename_value(&mut self, path: &str, name: &str, new_name: &str, now: WallTime) {
+        let key = self.existing_key_mut(path);
+        if let Some(entry) = key.values.remove(&Probe::new(name)) {
+            key.set_value(new_name, NamedValue::into_value(entry));
+            key.last_write = now;
+        }
+    }
+
     /// Dry run of [`Hive::set_value`] or, with `None`, of [`Hive::delete_value`]. Returns the value that would be
     /// replaced, or the same error.
     pub fn check_change_value(&self, path: &str, name: &str, value: Option<&Value>) -> Result<Option<&Value>, Refused> {

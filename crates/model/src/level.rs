@@ -1,11 +1,11 @@
 //! Functional levels: the version of the rules by which a cluster runs (policies 18).
 //!
-//! Levels are specific to Quorate and start at 1. A new level is needed when `cluster_state` decides differently from
+//! Levels are specific to Quorate. A new level is needed when `cluster_state` decides differently from
 //! an older release, or when a log entry takes a form that an older release cannot read. All nodes run at the same
 //! level, so that they make the same decisions. A revision counts additions that change no decision.
 //!
-//! To add a level: raise [`SUPPORTED_VERSIONS`], give the new behaviour a [`Feature`], and add a policy case
-//! with a node that cannot run it.
+//! A program runs the level of the previous release and its own. It reads the data of every earlier one, and raises it.
+//! Decision 0008 says how to add a level.
 //!
 //! WSFC numbers its levels by product (6 for 2008 R2 to 12 for 2025). Programs that ask for that major version get 12,
 //! because each of our levels has the features of that one.
@@ -26,87 +26,12 @@ pub struct VersionRange {
     pub highest: Version,
 }
 
-/// Behaviour that needs a functional level of the cluster, or a resource host that supports that level.
+/// Behaviour that the previous release lacks, and that begins when the cluster has this program's level.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 #[non_exhaustive]
 pub enum Feature {
-    /// Resource hosts answer control codes, and receive live migrations.
-    HostControls,
-    /// Resources are frozen when a lease expires (leases 27).
-    Freezing,
-    Secrets,
-    /// A node that can be reached has to confirm that its groups have stopped (leases 34).
-    StopConfirmation,
-    /// The cluster knows what each resource host supports, and which watchdog it has armed.
-    HostReports,
-    /// Other nodes rely on a node's watchdog (leases 35 to 37).
-    WatchdogFencing,
-    /// A resource waits for its interface, disk, volume or predecessor instead of failing (policies 36).
-    Preconditions,
-    /// Failed resources are retried with growing pauses, and on untried nodes first (policies 5.14, 6.16).
-    RetryBackoff,
-    /// A quarantined node is a member that placement avoids (policies 13.14).
-    SoftQuarantine,
-    /// A pause does not start what was stopped in maintenance mode (policies 13.15).
-    PausesInMaintenance,
-    /// The state machine stops the groups of stopping nodes, and says what a drain interrupts (policies 12.42 to 12.45).
-    OrderedShutdown,
-    /// The state machine advances rolling updates (policies 37).
-    RollingUpdates,
-    /// A rolling restart waits until each copy has proved healthy (policies 37.7).
-    RestartHealthGate,
-    /// A transaction may refer to a secret that it creates.
-    SecretsInTransactions,
-    /// Every node refuses a token that has expired.
-    TokenExpiry,
-    /// The record of a database has the details of its replicas' reports, and decides on them (policies 35.9 to 35.15).
-    ReplicaDetails,
-    /// The history has added and evicted nodes, and the settings of HTTPS (policies 29.7).
-    IdentityHistory,
-    /// A machine keeps running if it cannot migrate, or if the target lacks what it needs (policies 31.8, 31.9).
-    MigrationChecks,
-    /// Resources start and stop in the order of the mount points that they use (policies 2.20, 2.21).
-    MountOrder,
-    /// Nodes record which disks, volumes and images a resource uses (policies 28.4).
-    StorageInUse,
-    /// A group fails back when a node has its network again (policies 7.16).
-    LinkFailback,
-    /// A group remembers the nodes that it has left because of a fault, for its hooks.
-    FaultHistory,
-    /// A copy is Pending while its start or stop waits for other groups (policies 33.10).
-    PendingCopies,
-    /// The timing of a failover takes the longer lease of a hand-over into account.
-    HandOverTiming,
-}
-
-impl Feature {
-    pub const fn since(self) -> Version {
-        match self {
-            Feature::HostControls => Version::SECOND,
-            Feature::Freezing | Feature::Secrets => Version::THIRD,
-            Feature::StopConfirmation
-            | Feature::HostReports
-            | Feature::WatchdogFencing
-            | Feature::Preconditions
-            | Feature::RetryBackoff
-            | Feature::SoftQuarantine
-            | Feature::PausesInMaintenance
-            | Feature::OrderedShutdown
-            | Feature::RollingUpdates
-            | Feature::RestartHealthGate
-            | Feature::SecretsInTransactions
-            | Feature::TokenExpiry
-            | Feature::ReplicaDetails
-            | Feature::IdentityHistory
-            | Feature::MigrationChecks
-            | Feature::MountOrder
-            | Feature::LinkFailback
-            | Feature::FaultHistory
-            | Feature::HandOverTiming
-            | Feature::PendingCopies
-            | Feature::StorageInUse => Version::FOURTH,
-        }
-    }
+    /// Each log entry has the code of its reply, which every replay has to reach too (policies 18.18).
+    StoredResults,
 }
 
 /// Name of the validation check for what an upgrade changes.
@@ -119,18 +44,14 @@ pub const RESOURCE_HOST_CHECK: &str = "resource host";
 pub const REACHABLE_CHECK: &str = "reachable";
 
 /// The versions that this program can run.
-pub const SUPPORTED_VERSIONS: VersionRange = VersionRange { lowest: Version::FIRST, highest: Version::FOURTH };
+pub const SUPPORTED_VERSIONS: VersionRange =
+    VersionRange { lowest: Version { level: 4, revision: 0 }, highest: Version { level: 5, revision: 0 } };
 
 impl Version {
-    /// The version of clusters and nodes that do not state one.
-    pub const FIRST: Version = Version { level: 1, revision: 0 };
-    /// See decision 0008, "What each level brought", for the differences from level 1.
-    pub const SECOND: Version = Version { level: 2, revision: 0 };
-    pub const THIRD: Version = Version { level: 3, revision: 0 };
-    pub const FOURTH: Version = Version { level: 4, revision: 0 };
-
     pub fn supports(self, feature: Feature) -> bool {
-        self >= feature.since()
+        match feature {
+            Feature::StoredResults => self.level >= 5,
+        }
     }
 
     pub fn as_dword(self) -> u32 {
@@ -144,7 +65,7 @@ impl Version {
 
 impl Default for Version {
     fn default() -> Version {
-        Version::FIRST
+        SUPPORTED_VERSIONS.highest
     }
 }
 
@@ -163,7 +84,7 @@ impl fmt::Display for Version {
     }
 }
 
-/// Writes `level 1` or `levels 1 to 2.1`.
+/// Writes `level 5` or `levels 4 to 5.1`.
 impl fmt::Display for VersionRange {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         match self.lowest == self.highest {
@@ -182,7 +103,7 @@ mod tests {
         let version = Version { level: 2, revision: 3 };
         assert_eq!(version.as_dword(), 0x0002_0003);
         assert_eq!(Version::from_dword(version.as_dword()), version);
-        assert!(Version::FIRST < version && version < Version { level: 3, revision: 0 });
+        assert!(Version { level: 1, revision: 0 } < version && version < Version { level: 3, revision: 0 });
         assert_eq!(version.to_string(), "2.3");
     }
 
@@ -193,6 +114,6 @@ mod tests {
         assert!(range.contains(version(1, 7)) && range.contains(version(2, 1)));
         assert!(!range.contains(version(2, 2)) && !range.contains(version(0, 9)));
         assert_eq!(range.to_string(), "levels 1 to 2.1");
-        assert_eq!(SUPPORTED_VERSIONS.to_string(), "levels 1 to 4");
+        assert_eq!(SUPPORTED_VERSIONS.to_string(), "levels 4 to 5");
     }
 }

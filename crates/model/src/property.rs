@@ -41,8 +41,6 @@ pub struct Property {
     pub default: DefaultValue,
     pub range: Range,
     pub access: Access,
-    /// The functional level that introduced the property.
-    pub level: u32,
     pub meaning: &'static str,
     /// Unit of the value (`ms`, `s`, `min`, `h`, `MB`, `% of a CPU`), or empty.
     pub unit: &'static str,

@@ -9,8 +9,7 @@ use crate::state::State;
 use model::security::access::Rights;
 use model::security::sid::{Account, Sid};
 use model::{
-    GroupId, LocalTime, Message, NodeId, Reason, Refusal, Refused, RequestId, Requester, ResourceId, Version,
-    Win32Code, message,
+    GroupId, LocalTime, Message, NodeId, Reason, Refusal, Refused, RequestId, Requester, ResourceId, Win32Code, message,
 };
 use std::collections::BTreeSet;
 
@@ -46,20 +45,35 @@ impl State {
     /// Applies the log entry at `index`. This is the only way to change the state.
     pub fn apply(&mut self, index: u64, entry: &Entry) -> Outcome {
         debug_assert!(index > self.index, "entry {index} applied after {}", self.index);
+        if let Some(outcome) = self.replay_old_logs(index, entry) {
+            return outcome;
+        }
+        self.advance_to(index, entry);
+        self.execute(entry, |apply| apply.handle(&entry.command), |apply| apply.advance_update())
+    }
+
+    /// Wall time follows the current leader, so that a wrong clock is corrected by the next one.
+    pub(crate) fn advance_to(&mut self, index: u64, entry: &Entry) {
         self.index = index;
         self.time = self.time.max(entry.time);
-        // From level 2, wall time follows the current leader, so a wrong clock is corrected by the next one. At level 1
-        // it never goes back.
-        let follows_leader = self.config.cluster.version >= Version::SECOND;
-        self.wall = if follows_leader { entry.wall } else { self.wall.max(entry.wall) };
+        self.wall = entry.wall;
         self.runtime.local = LocalTime { wall: entry.wall, zone_offset_s: entry.zone_offset_s };
+    }
+
+    /// Runs `handle` unless the entry is a duplicate, reconciles what it has affected, and then runs `finish`.
+    pub(crate) fn execute(
+        &mut self,
+        entry: &Entry,
+        handle: impl FnOnce(&mut Apply<'_>) -> Option<Result<Reply, Refused>>,
+        finish: impl FnOnce(&mut Apply<'_>),
+    ) -> Outcome {
         if let Some(result) = self.cached_reply(entry) {
             return Outcome { reply: Some(result.map_err(Refusal::from)), ..Outcome::default() };
         }
         let mut apply = Apply::new(self);
         (apply.reason, apply.requester) = (entry.reason.clone(), entry.requester.clone());
         apply.request = entry.request;
-        let result = apply.handle(&entry.command);
+        let result = handle(&mut apply);
         let reply = result.map(|result| result.map_err(|refusal| apply.state.with_suggestion(refusal, &entry.command)));
         apply.sync_copies();
         apply.reconcile_dirty();
@@ -67,22 +81,13 @@ impl State {
         apply.sync_copies();
         // Another group may have been waiting for a deleted group, or for the capacity that it used.
         apply.reconcile_dirty();
-        apply.advance_update();
+        finish(&mut apply);
         let Apply { notifications, touched, batch, .. } = apply;
         if let (Some(request), Some(result)) = (entry.request, &reply) {
-            let cached =
-                result.clone().map_err(|refused| Refused { message: self.stored_message(refused.message), ..refused });
-            self.cache_reply(request, cached);
+            self.cache_reply(request, result.clone());
         }
         let reply = reply.map(|result| result.map_err(Refusal::from));
         Outcome { reply, notifications, batch, touched: touched.into_iter().collect() }
-    }
-}
-
-impl State {
-    /// Converts a message to the form stored at the current functional level. Level 1 stores plain text only.
-    pub(crate) fn stored_message(&self, message: Message) -> Message {
-        if self.version() < Version::SECOND { message.to_plain_text() } else { message }
     }
 }
 
@@ -130,10 +135,17 @@ impl Apply<'_> {
         if let Err(refused) = self.check_token(command) {
             return Some(Err(refused));
         }
+        self.dispatch(command)
+    }
+
+    pub(crate) fn dispatch(&mut self, command: &LogCommand) -> Option<Result<Reply, Refused>> {
         match command {
             LogCommand::Form(form) => Some(self.apply_form(form)),
+            LogCommand::Migrate(version) => Some(Ok(self.migrate(*version))),
             LogCommand::Client(command) => Some(self.apply_with_history(command)),
-            LogCommand::Planned { next_event, command } => Some(self.apply_planned(*next_event, command)),
+            LogCommand::Planned { next_event, command } => {
+                Some(self.check_plan(*next_event).and_then(|()| self.apply_with_history(command)))
+            }
             LogCommand::Member(command) => Some(self.apply_member(command)),
             LogCommand::Vault(command) => Some(self.apply_vault(command)),
             LogCommand::Reports(reports) => {
@@ -149,9 +161,8 @@ impl Apply<'_> {
 
     /// Refuses with ERROR_ACCESS_DENIED if the token was revoked while its request was in flight (policies 20.5). Local
     /// users are checked by their node's service, because only it knows their groups.
-    fn check_token(&self, command: &LogCommand) -> Result<(), Refused> {
-        let requester = self.requester.as_ref().filter(|_| self.state.version() >= Version::THIRD);
-        let account = requester.and_then(|requester| requester.account.parse::<Sid>().ok()?.account());
+    pub(crate) fn check_token(&self, command: &LogCommand) -> Result<(), Refused> {
+        let account = self.requester.as_ref().and_then(|requester| requester.account.parse::<Sid>().ok()?.account());
         let Some(key @ Account::Key(_)) = account else { return Ok(()) };
         let list = self.state.config.cluster.access.as_deref();
         let required = match command {
@@ -166,14 +177,13 @@ impl Apply<'_> {
         }
     }
 
-    /// Applies a planned command. Refuses with ERROR_REVISION_MISMATCH if an event was recorded since the plan was
-    /// made.
-    fn apply_planned(&mut self, next_event: u64, command: &Command) -> Result<Reply, Refused> {
+    /// Refuses with ERROR_REVISION_MISMATCH if an event was recorded since a plan was made.
+    pub(crate) fn check_plan(&self, next_event: u64) -> Result<(), Refused> {
         if self.state.next_event != next_event {
             let refused = Refused::new(Win32Code::ERROR_REVISION_MISMATCH, message!(SomethingHappenedSince));
             return Err(refused.next("quorate events"));
         }
-        self.apply_with_history(command)
+        Ok(())
     }
 
     pub(crate) fn apply_client_command(&mut self, command: &Command) -> Result<Reply, Refused> {
@@ -214,18 +224,16 @@ impl Apply<'_> {
         refused: Vec<(NodeId, Message)>,
         phases: Vec<(Phase, u32)>,
     ) {
+        let (sequence, wall, rule) = (self.state.next_event, self.state.wall, rule.into());
+        let (reason, requester) = (self.reason.clone(), self.requester.clone());
+        let event = Event { sequence, wall, level, subject, rule, text, refused, phases, reason, requester };
+        let Some(event) = self.state.event_in_old_logs(event) else { return };
         let Some(left) = self.events_left.checked_sub(1) else {
             self.events_dropped += 1;
             return;
         };
         self.events_left = left;
-        let sequence = self.state.next_event;
         self.state.next_event += 1;
-        let (wall, rule) = (self.state.wall, rule.into());
-        let (reason, requester) = (self.reason.clone(), self.requester.clone());
-        let text = self.state.stored_message(text);
-        let refused = refused.into_iter().map(|(node, reason)| (node, self.state.stored_message(reason))).collect();
-        let event = Event { sequence, wall, level, subject, rule, text, refused, phases, reason, requester };
         self.state.events.push_back(event);
         if self.state.events.len() > EVENTS_MAX {
             self.state.events.pop_front();

@@ -1,6 +1,6 @@
 //! Request deduplication (policies 20): a retried request gets its cached reply and is not executed again.
 //!
-//! The newest requests keep their full replies. From functional level 2, the requests of the last few minutes also keep
+//! The newest requests keep their full replies. The requests of the last few minutes also keep
 //! their result codes, in periods that expire as a whole. That outlasts the automatic retries of clients. A later retry
 //! carries its age and is refused.
 
@@ -8,7 +8,7 @@ use crate::command::Entry;
 use crate::outcome::Reply;
 use crate::state::{REPLIES_MAX, State};
 use imbl::{OrdMap, Vector};
-use model::{ClusterTime, Guid, Refused, RequestId, Version, Win32Code, message};
+use model::{ClusterTime, Guid, Refused, RequestId, Win32Code, message};
 
 /// Number of retained periods, including the current one.
 const PERIODS_MAX: usize = 4;
@@ -63,9 +63,6 @@ impl State {
         if let Some(reply) = self.replies.get(&request) {
             return Some(reply.clone());
         }
-        if self.config.cluster.version < Version::SECOND {
-            return None;
-        }
         let id = Guid(request.0.to_be_bytes());
         if let Some(outcome) = self.recent_outcomes.periods.iter().find_map(|period| period.outcomes.get(&id)) {
             return Some(reply_from_code(*outcome));
@@ -78,9 +75,7 @@ impl State {
     }
 
     pub(crate) fn cache_reply(&mut self, request: RequestId, reply: Result<Reply, Refused>) {
-        if self.config.cluster.version >= Version::SECOND {
-            self.record_outcome(request, &reply);
-        }
+        self.record_outcome(request, &reply);
         self.replies.insert(request, reply);
         self.reply_order.push_back(request);
         while self.reply_order.len() > self.dedup_limits.full_replies {
@@ -92,10 +87,6 @@ impl State {
     fn record_outcome(&mut self, request: RequestId, reply: &Result<Reply, Refused>) {
         let (now, capacity) = (self.time, self.dedup_limits.outcomes_per_period);
         let recent = &mut self.recent_outcomes;
-        if recent.periods.is_empty() && !self.reply_order.is_empty() {
-            // The cluster has just left level 1, which did not record result codes.
-            recent.forgotten_until = now;
-        }
         let is_open = |period: &Period| now.since_ms(period.since) < PERIOD_MS && period.outcomes.len() < capacity;
         if !recent.periods.last().is_some_and(is_open) {
             recent.periods.push_back(Period { since: now, outcomes: OrdMap::new() });
@@ -105,17 +96,18 @@ impl State {
             recent.forgotten_until = recent.periods[0].since;
         }
         if let Some(period) = recent.periods.back_mut() {
-            period.outcomes.insert(Guid(request.0.to_be_bytes()), reply_to_code(reply));
+            period
+                .outcomes
+                .insert(Guid(request.0.to_be_bytes()), reply.as_ref().map_or_else(|refused| refused.code, reply_code));
         }
     }
 }
 
-fn reply_to_code(reply: &Result<Reply, Refused>) -> Win32Code {
+pub(crate) fn reply_code(reply: &Reply) -> Win32Code {
     match reply {
-        Ok(Reply::Done) => Win32Code::ERROR_SUCCESS,
-        Ok(Reply::Pending) => Win32Code::ERROR_IO_PENDING,
-        Ok(Reply::Stored) => Win32Code::ERROR_RESOURCE_PROPERTIES_STORED,
-        Err(refusal) => refusal.code,
+        Reply::Done => Win32Code::ERROR_SUCCESS,
+        Reply::Pending => Win32Code::ERROR_IO_PENDING,
+        Reply::Stored => Win32Code::ERROR_RESOURCE_PROPERTIES_STORED,
     }
 }
 

@@ -1,5 +1,6 @@
 //! Routes each command to its handler: `admin` for the configuration, `runtime` for what runs.
 
+use crate::admin::cluster::node_address::changes_address;
 use crate::apply::Apply;
 use crate::command::{GroupCommand, MemberCommand, NodeCommand, ResourceCommand};
 use crate::outcome::Reply;
@@ -99,7 +100,7 @@ impl Apply<'_> {
                 let node = self.state.resolve_node(node)?;
                 self.confirm_node_off(node)
             }
-            NodeCommand::SetProperties { node, scope, changes } if self.state.changes_address(*scope, changes) => {
+            NodeCommand::SetProperties { node, scope, changes } if changes_address(*scope, changes) => {
                 let node = self.state.resolve_node(node)?;
                 self.change_address(node, changes)
             }

@@ -1,5 +1,5 @@
 //! The history of configuration changes: who made each one, why, and the previous values, so that it can be inspected
-//! and undone (policies 29). Requires functional level 2.
+//! and undone (policies 29).
 
 use crate::apply::Apply;
 use crate::command::{Command, RegistryCommand};
@@ -11,7 +11,7 @@ use api::record::{self, RecordKind, changed_records};
 use api::{https, keys};
 use imbl::Vector;
 use model::message;
-use model::{Feature, GroupId, Hive, Refused, ResourceId, Version};
+use model::{Hive, Refused, ResourceId};
 use std::collections::BTreeSet;
 use std::sync::Arc;
 
@@ -67,23 +67,12 @@ impl History {
     }
 }
 
+pub(crate) fn is_batch_on_class(command: &Command) -> bool {
+    let Command::Registry(RegistryCommand::Batch { root, .. }) = command else { return false };
+    matches!(keys::classify_path(root), keys::PathKind::Class(_))
+}
+
 impl State {
-    fn may_change_configuration(&self, command: &Command) -> bool {
-        let is_batch_on_class = matches!(command, Command::Registry(RegistryCommand::Batch { root, .. }) if matches!(keys::classify_path(root), keys::PathKind::Class(_)));
-        (self.version() >= Version::SECOND && command.is_configuration())
-            || (self.version() >= Version::THIRD && is_batch_on_class)
-            || self.is_record_change(command)
-            || self.is_https_change(command)
-    }
-
-    fn is_https_change(&self, command: &Command) -> bool {
-        self.supports(Feature::IdentityHistory) && https::changes_settings(command)
-    }
-
-    pub(crate) fn is_record_change(&self, command: &Command) -> bool {
-        self.version() >= Version::THIRD && record::changes_a_record(command)
-    }
-
     pub fn history(&self) -> &History {
         &self.history
     }
@@ -92,39 +81,49 @@ impl State {
 impl Apply<'_> {
     /// Executes a client command and records its configuration changes in the history.
     pub(crate) fn apply_with_history(&mut self, command: &Command) -> Result<Reply, Refused> {
-        if !self.state.may_change_configuration(command) {
+        let is_https_change = https::changes_settings(command);
+        if !(command.is_configuration()
+            || is_batch_on_class(command)
+            || record::changes_a_record(command)
+            || is_https_change)
+        {
             return self.apply_client_command(command);
         }
         let before = self.state.clone();
         let reply = self.apply_client_command(command)?;
-        let gone: Vec<GroupId> =
-            self.state.config.deleting.iter().filter(|id| !before.config.deleting.contains(*id)).copied().collect();
-        let after = if gone.is_empty() { self.state.hive.clone() } else { self.state.hive_without(&gone) };
+        let after = self.state.hive_after_deletions(&before);
         let mut changed = changed_objects(&before.hive, &after);
-        if self.state.version() >= Version::THIRD {
-            let records = changed_records(&before.hive, &after);
-            // These rules span several objects, so they need not hold between the steps of a transaction.
-            let checked = self
-                .state
-                .check_copies(&before, &changed)
-                .and_then(|()| self.state.check_node_checks(&changed, &records));
-            if let Err(refused) = checked {
-                self.roll_back(before);
-                return Err(refused);
-            }
-            changed.retain(|object| before.copy_at(&object.path).is_none());
-            records.iter().take(RECORD_EVENTS_MAX).for_each(|record| self.announce_record(record));
-            if !records.is_empty() {
-                self.forget_deleted_checks();
-            }
-            changed.extend(records);
-        }
+        self.check_and_add_records(&before, &after, &mut changed)?;
         self.reconsider_failures(&changed);
-        if self.state.is_https_change(command) {
+        if is_https_change {
             changed.extend(https::changed_settings(&before.hive, &after));
         }
         self.push_history(changed);
         Ok(reply)
+    }
+
+    /// Adds the changed records to `changed`, and announces them. Rolls back to `before` if the change breaks a rule that
+    /// spans several objects; these need not hold between the steps of a transaction.
+    pub(crate) fn check_and_add_records(
+        &mut self,
+        before: &State,
+        after: &Hive,
+        changed: &mut Vec<ChangedObject>,
+    ) -> Result<(), Refused> {
+        let records = changed_records(&before.hive, after);
+        let checked =
+            self.state.check_copies(before, changed).and_then(|()| self.state.check_node_checks(changed, &records));
+        if let Err(refused) = checked {
+            self.roll_back(before.clone());
+            return Err(refused);
+        }
+        changed.retain(|object| before.copy_at(&object.path).is_none());
+        records.iter().take(RECORD_EVENTS_MAX).for_each(|record| self.announce_record(record));
+        if !records.is_empty() {
+            self.forget_deleted_checks();
+        }
+        changed.extend(records);
+        Ok(())
     }
 
     /// Adds or evicts a node, and records that in the history (policies 29.7).
@@ -134,20 +133,17 @@ impl Apply<'_> {
     ) -> Result<Reply, Refused> {
         let before = self.state.hive.clone();
         let reply = change(self)?;
-        if self.state.supports(Feature::IdentityHistory) {
-            let mut changed = changed_objects(&before, &self.state.hive);
-            changed.retain(ChangedObject::is_membership_change);
-            self.push_history(changed);
-        }
+        let mut changed = changed_objects(&before, &self.state.hive);
+        changed.retain(ChangedObject::is_membership_change);
+        self.push_history(changed);
         Ok(reply)
     }
 
     /// A change of a group or its resources concerns that group and its copies. Any other change may concern all.
-    fn reconsider_failures(&mut self, changed: &[ChangedObject]) {
+    pub(crate) fn reconsider_failures(&mut self, changed: &[ChangedObject]) {
         let config = &self.state.config;
         let mut groups = BTreeSet::new();
-        for object in changed.iter().filter(|it| it.fate != Fate::Deleted && self.state.supports(Feature::RetryBackoff))
-        {
+        for object in changed.iter().filter(|it| it.fate != Fate::Deleted) {
             let group = match keys::classify_path(&object.path) {
                 keys::PathKind::Object { class: keys::GROUPS, key } => key.parse().ok(),
                 keys::PathKind::Object { class: keys::RESOURCES, key } => {
@@ -181,7 +177,7 @@ impl Apply<'_> {
         }
     }
 
-    fn push_history(&mut self, mut objects: Vec<ChangedObject>) {
+    pub(crate) fn push_history(&mut self, mut objects: Vec<ChangedObject>) {
         if objects.is_empty() {
             return;
         }
@@ -204,8 +200,14 @@ impl Apply<'_> {
 }
 
 impl State {
-    /// Returns the hive as it will be once these groups, which only wait for their resources to stop, are deleted.
-    fn hive_without(&self, groups: &[GroupId]) -> Hive {
+    /// Returns the hive as it will be once the groups that were marked for deletion since `before` are gone. They only
+    /// wait for their resources to stop.
+    pub(crate) fn hive_after_deletions(&self, before: &State) -> Hive {
+        let groups =
+            Vec::from_iter(self.config.deleting.iter().filter(|id| !before.config.deleting.contains(*id)).copied());
+        if groups.is_empty() {
+            return self.hive.clone();
+        }
         let mut later = self.clone();
         let mut apply = Apply::new(&mut later);
         groups.iter().for_each(|group| apply.delete_stopped_group(*group));

@@ -13,6 +13,8 @@
 //! (requests that change the configuration) or by `runtime` (requests and reports that change what runs). Then
 //! `runtime::reconcile` drives each affected group towards its desired state.
 //!
+//! `migration` raises the data of earlier releases, and `old_logs` applies their entries as they did.
+//!
 //! Read-only modules that make no decisions: [`view`] (queries), [`plan`] (dry runs) and [`runtime::explain`]
 //! (explanations).
 
@@ -33,14 +35,18 @@ mod admin;
 mod dispatch;
 mod hash;
 mod injected_faults;
+mod migration;
 mod next_command;
 mod notifications;
+mod old_logs;
 
 pub use admin::cluster::force_quorum::ForcedQuorum;
 pub use admin::cluster::upgrade::UnsupportedLevel;
 pub use apply::Apply;
 #[cfg(feature = "fault-injection")]
 pub use injected_faults::InjectedFaults;
+#[cfg(feature = "fault-injection")]
+pub use old_logs::{OLD_RULES, switch_off_old_rule};
 pub use runtime::storage::shared_volumes::SharedVolume;
 pub use snapshot::StateImage;
 pub use state::State;

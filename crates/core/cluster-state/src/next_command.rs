@@ -1,13 +1,11 @@
 //! Builds the `quorate` command that a refusal suggests as the next step. A test in the `quorate` crate parses every
 //! suggestion that occurs in the policy cases.
-//!
-//! Suggestions are cached with the reply and so are replicated: changing one needs a new functional level.
 
 use crate::command::{Command, LogCommand, MemberCommand, PropertyScope};
 use crate::state::State;
 use api::command::Suggestion;
 use api::keys::Object;
-use model::{Refused, ResourceId, ResourceState, Version, shell_word};
+use model::{Refused, ResourceId, ResourceState, shell_word};
 
 /// Longest registry path that is quoted in a suggestion.
 const PATH_BYTES_MAX: usize = 200;
@@ -71,8 +69,6 @@ impl State {
         let config = self.config.resource(id);
         let state = self.runtime.resources.get(&id).map_or(ResourceState::Offline, |resource| resource.state);
         match state {
-            // Level 1 releases always store this suggestion with the reply.
-            _ if self.version() < Version::SECOND => resource_command("offline", &config.name),
             // The resource is already stopping.
             ResourceState::OfflinePending => resource_command("show", &config.name),
             // Taking the group offline clears the failures in it.
@@ -96,7 +92,7 @@ impl State {
             LogCommand::Client(command) | LogCommand::Planned { command, .. } => self.default_suggestion(command),
             LogCommand::Member(MemberCommand::Evict { node }) => node_command("show", node),
             LogCommand::Member(_) | LogCommand::Vault(_) => "quorate node list".into(),
-            LogCommand::Reports(_) | LogCommand::Tick => String::new(),
+            LogCommand::Reports(_) | LogCommand::Tick | LogCommand::Migrate(_) => String::new(),
         })
     }
 

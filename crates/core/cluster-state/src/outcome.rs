@@ -85,3 +85,10 @@ pub enum Demand {
     /// Kill the attempt immediately.
     Terminate,
 }
+
+impl Outcome {
+    /// Returns the code of the reply, or `None` for an entry that has no reply.
+    pub fn code(&self) -> Option<model::Win32Code> {
+        Some(self.reply.as_ref()?.as_ref().map_or_else(|refusal| refusal.code, crate::dedup::reply_code))
+    }
+}

@@ -29,12 +29,12 @@ pub struct StateImage {
     /// Retained events, oldest first, without gaps.
     pub events: Vector<Event>,
     pub next_event: u64,
-    /// Configuration history, oldest first, without gaps. Empty at functional level 1.
+    /// Configuration history, oldest first, without gaps.
     pub changes: Vector<Arc<Change>>,
     pub replies: OrdMap<RequestId, Result<Reply, Refused>>,
     /// Ids of the requests with a cached reply, oldest first.
     pub reply_order: Vector<RequestId>,
-    /// Result codes of recent requests. Empty at functional level 1.
+    /// Result codes of recent requests.
     pub recent_outcomes: RecentOutcomes,
 }
 

@@ -32,7 +32,7 @@ pub struct State {
     /// The newest events, oldest first.
     pub(crate) events: Vector<Event>,
     pub(crate) next_event: u64,
-    /// The latest configuration changes. Empty at functional level 1.
+    /// The latest configuration changes.
     pub(crate) history: History,
     /// Cached replies by request id, and the order in which they are evicted.
     pub(crate) replies: OrdMap<RequestId, Result<Reply, Refused>>,

@@ -22,9 +22,14 @@ pub(crate) fn apply_entry(state: &mut State, index: u64, command: Option<&Bytes>
         state.skip(index);
         return Ok(Applied::default());
     };
-    let entry = store_proto::decode_entry(command).map_err(|error| NodeError::Entry(index, error))?;
+    let (entry, stored) =
+        store_proto::decode_entry_and_result(command).map_err(|error| NodeError::Entry(index, error))?;
     let outcome =
         InternalError::catch(|| state.apply(index, &entry)).map_err(|error| NodeError::Apply(index, error))?;
+    let replayed = outcome.code().map(model::Win32Code::number);
+    if let Some(stored) = stored.filter(|stored| replayed != Some(*stored)) {
+        return Err(NodeError::ResultDiffers { index, stored, replayed: replayed.unwrap_or_default() });
+    }
     let starts_comparison = entry.command == LogCommand::Member(MemberCommand::Compare);
     Ok(Applied { outcome, request: entry.request, starts_comparison })
 }

@@ -76,6 +76,8 @@ pub enum EndCause {
     HostFinished,
     /// The cluster was raised to a functional level that this program does not support (policies 18).
     UnknownLevel,
+    /// The data has to be migrated, and this node of an earlier release still runs on it (policies 18.19).
+    OlderPeer(NodeId),
     /// This node's state differs from that of the other nodes (policies 23).
     StateDiffers,
     /// The log lacks data that this node had acknowledged. The node must not participate any more, and its groups may
@@ -95,6 +97,14 @@ impl std::fmt::Display for EndCause {
     fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
         f.write_str(match self {
             EndCause::LogLost(loss) => return write!(f, "the log of this node is outdated or incomplete: {loss}"),
+            EndCause::OlderPeer(node) => {
+                return write!(
+                    f,
+                    "node {node} runs an earlier release, and the cluster's functional level is too low for a rolling \
+                     upgrade to this one: stop all nodes, install this release on each, and then start them. Until then, \
+                     installing the earlier release here again brings this node back"
+                );
+            }
             EndCause::LeaseEnded => "its lease ended, because no leader with a majority renewed it in time",
             EndCause::Removed => "the cluster has removed it",
             EndCause::Evicted => "the node is no longer part of the cluster",

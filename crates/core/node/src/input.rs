@@ -30,6 +30,8 @@ pub enum Input {
     PeerConnected {
         by: VoterId,
         is_member: bool,
+        /// It runs an earlier release.
+        is_older: bool,
     },
     /// A peer reports that the cluster knows this node by another key.
     KeyMismatch {

@@ -1,14 +1,15 @@
 //! [`Node`], the state machine at the core of a node: it handles inputs and produces effects.
 
+mod committed;
 mod freeze;
 mod host_report;
 mod lost_nodes;
+mod migration;
 mod proposals;
 mod replay;
 
 use crate::agent::Agent;
-use crate::apply::{Applied, apply_entry};
-use crate::effects::{ClientResponse, Effects, EndCause, SnapshotTask};
+use crate::effects::{ClientResponse, Effects, EndCause};
 use crate::host::released_command;
 #[cfg(feature = "fault-injection")]
 use crate::injected_faults::InjectedFaults;
@@ -17,7 +18,7 @@ use crate::internal_error::{InternalError, Operation};
 use crate::leader::cluster_clock::ClusterClock;
 use crate::leader::follower_lag::LagTracker;
 use crate::leader::speculation::{ProposeError, Speculation};
-use crate::leader::state_comparison::{ComparisonTask, ComparisonTimer};
+use crate::leader::state_comparison::ComparisonTimer;
 use crate::membership_link::MembershipLink;
 use crate::quorum::dynamic_quorum::VoterPlanner;
 use crate::quorum::stale_log_guard::StaleLogGuard;
@@ -33,11 +34,12 @@ use cluster_state::command::{Digest, DownCause, Form, LogCommand, MemberCommand,
 use cluster_state::config::Corruption;
 use cluster_state::dedup::DedupLimits;
 use cluster_state::{State, UnsupportedLevel};
-use consensus::io::{LogEntry, Ready, Role, Snapshot, Status, Stored, Voters};
+use consensus::io::{Ready, Role, Status, Stored, Voters};
 use consensus::{Consensus, ConsensusError};
 use freeze::FreezeTracker;
 use host_report::HostReporter;
 use lost_nodes::LostNodes;
+use migration::Migration;
 use model::{BootTime, Incarnation, NodeId, Request, ResourceId, VersionRange, VoterId};
 use replay::Replay;
 use store_proto::DecodeError;
@@ -73,6 +75,12 @@ pub enum NodeError {
     UnsupportedLevel(UnsupportedLevel),
     Entry(u64, DecodeError),
     Apply(u64, InternalError),
+    /// Applying the entry has given another Win32 code than the one that its leader stored.
+    ResultDiffers {
+        index: u64,
+        stored: u32,
+        replayed: u32,
+    },
 }
 
 impl std::fmt::Display for NodeError {
@@ -84,6 +92,9 @@ impl std::fmt::Display for NodeError {
             NodeError::UnsupportedLevel(error) => write!(f, "the snapshot cannot be used: {error}"),
             NodeError::Entry(index, error) => write!(f, "entry {index} of the log cannot be read: {error}"),
             NodeError::Apply(index, error) => write!(f, "entry {index} of the log cannot be applied: {error}"),
+            NodeError::ResultDiffers { index, stored, replayed } => {
+                write!(f, "entry {index} of the log had the result {stored}, but has {replayed} here")
+            }
         }
     }
 }
@@ -117,6 +128,7 @@ pub struct Node {
     host: HostReporter,
     lost: LostNodes,
     replay: Replay,
+    migration: Migration,
     clock: ClusterClock,
     requests: PendingRequests,
     reads: PendingReads,
@@ -188,6 +200,7 @@ impl Node {
             host: HostReporter::default(),
             lost: LostNodes::default(),
             replay: Replay::default(),
+            migration: Migration::default(),
             clock: ClusterClock::default(),
             requests: PendingRequests::default(),
             reads: PendingReads::default(),
@@ -273,9 +286,12 @@ impl Node {
     /// Handles one input. Several inputs may be handled before one call of [`Node::effects`].
     pub fn handle(&mut self, now: Now, input: Input) {
         match input {
-            Input::Tick if self.must_wait_for_peers(now.boot) => {}
+            Input::Tick if self.must_wait_for_peers(now.boot) || self.is_held_up_by_older_peer() => {}
             Input::Tick => self.consensus.tick(),
-            Input::PeerConnected { by, is_member } => self.handle_peer_connected(now.boot, by, is_member),
+            Input::PeerConnected { by, is_member, is_older } => {
+                self.migration.note_peer(now.boot, by.node, is_older);
+                self.handle_peer_connected(now.boot, by, is_member);
+            }
             Input::KeyMismatch { by } => self.handle_key_mismatch(by),
             Input::LeftBehind { by } => self.handle_left_behind(by),
             Input::PeersContacted => self.stale_log_guard.has_contacted_peers = true,
@@ -397,10 +413,6 @@ impl Node {
 
     fn handle_request(&mut self, now: Now, ticket: Ticket, request: Request, command: LogCommand) {
         let id = request.id;
-        if let Err(refused) = self.state.check_command_supported(&command) {
-            self.responses.push((ticket, ClientResponse::Applied(Err(refused.into()))));
-            return;
-        }
         // An unformed cluster has no types or groups yet and would refuse every request.
         let proposed = match self.state.is_formed() && !self.is_flushing_log(now.boot) {
             true => self.propose(&self.new_entry(now, Some(request), command)),
@@ -458,61 +470,6 @@ impl Node {
         }
     }
 
-    fn apply(&mut self, entry: &LogEntry, last_index: u64, effects: &mut Effects, touched: &mut Vec<ResourceId>) {
-        self.applied_term = entry.term;
-        let Applied { outcome, request, starts_comparison } = self.advance_state(entry, last_index);
-        let Some(command) = entry.command() else { return };
-        self.snapshots.record_applied_bytes(command.len());
-        if self.state.check_runnable(self.versions).is_err() {
-            // The entry raised the functional level, so this program must not apply any later entry.
-            self.ended = Some(EndCause::UnknownLevel);
-        }
-        // A node that is replaying its old log does not take part in past comparisons.
-        if starts_comparison && self.is_member() {
-            effects.comparison = Some(ComparisonTask { state: self.state.clone(), index: entry.index });
-        }
-        // Check after each entry: a lagging node may apply its join and its removal in one batch.
-        self.was_member |= self.is_member();
-        effects.notifications.extend(outcome.notifications);
-        effects.batches.extend(outcome.batch.map(|batch| (entry.index, batch)));
-        touched.extend(outcome.touched);
-        if let (Some(request), Some(reply)) = (request, outcome.reply) {
-            self.requests.respond(request, &ClientResponse::Applied(reply), &mut self.responses);
-        }
-    }
-
-    /// Applies a committed entry. If that fails, the node has to stop: another release may have applied the entry, so
-    /// skipping it could give a group two owners.
-    fn advance_state(&mut self, entry: &LogEntry, last_index: u64) -> Applied {
-        if let Some(applied) = self.speculation.commit(&self.consensus, &mut self.state, entry, last_index) {
-            return applied;
-        }
-        apply_entry(&mut self.state, entry.index, entry.command()).unwrap_or_else(|error| match error {
-            NodeError::Apply(..) => panic!(
-                "{error}. If another node runs, install its release here. If none does, stop all services, and skip \
-                 the entry on one node: quorate quorum force --others-are-off"
-            ),
-            _ => panic!("{error}. Install the release that the other nodes run."),
-        })
-    }
-
-    fn install_snapshot(&mut self, now: Now, snapshot: &Snapshot, effects: &mut Effects) {
-        // The shell validated the snapshot on arrival (`check_snapshot`). If decoding fails anyway, this node's state
-        // is unknown.
-        self.state = decode_state(snapshot, self.versions).unwrap_or_else(|error| panic!("{error}"));
-        #[cfg(feature = "fault-injection")]
-        self.state.inject_faults(self.faults.policies);
-        self.state.set_dedup_limits(self.response_retention);
-        self.applied_term = snapshot.term;
-        self.snapshots.restore(snapshot.index, snapshot.data.len() as u64);
-        self.agent.awaits_watchdog = self.awaits_watchdog();
-        if !self.is_catching_up() {
-            self.agent.reconcile_all(&self.state, now.boot, &mut effects.host);
-        }
-        effects.published = Some(self.state.clone());
-        effects.missed_notifications = true;
-    }
-
     /// Refreshes the Raft status and handles changes of role.
     fn observe_status(&mut self, now: Now) {
         let status = self.consensus.status();
@@ -557,29 +514,6 @@ impl Node {
         } else if self.was_member {
             self.ended = Some(EndCause::Removed);
         }
-    }
-
-    fn start_snapshot_if_due(&mut self, now: BootTime, effects: &mut Effects) {
-        let index = self.state.index();
-        if !self.snapshots.is_due(index) || self.snapshots.is_backing_off(now) {
-            return;
-        }
-        let Some(voters) = self.consensus.voters_at(index) else { return };
-        if self.snapshots.start(index) {
-            let task = SnapshotTask { state: self.state.clone(), index, term: self.applied_term, voters };
-            effects.snapshot = Some(task);
-        }
-    }
-
-    fn finish_snapshot(&mut self, snapshot: Snapshot) {
-        let upto = self.snapshots.finish(snapshot.index, snapshot.data.len() as u64);
-        self.consensus.offer_snapshot(snapshot);
-        self.consensus.compact(upto);
-    }
-
-    fn abandon_snapshot(&mut self, now: Now, error: InternalError) {
-        self.snapshots.fail(now.boot);
-        self.report_internal_error(Operation::Snapshot, error);
     }
 
     pub(crate) fn voter_of(&self, node: NodeId) -> Option<VoterId> {

@@ -36,7 +36,7 @@ pub enum Change {
     Force {
         node: Option<Node>,
     },
-    /// An administrator wants the data of a replica replaced by a base backup. Needs functional level 4.
+    /// An administrator wants the data of a replica replaced by a base backup.
     Rebuild {
         node: Node,
     },
@@ -60,8 +60,8 @@ pub struct Facts {
     /// The node to which the role is moving.
     pub successor: Option<Node>,
     pub policy: streaming::CommitPolicy,
-    /// Whether every node knows the members that functional level 4 has added to the record.
-    pub has_details: bool,
+    /// Whether replicas on the timeline of an unconfirmed promotion are set aside  (policies 35.12).
+    pub tracks_abandoned_timelines: bool,
 }
 
 #[derive(Clone, Copy, Debug)]

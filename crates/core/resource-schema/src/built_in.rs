@@ -3,7 +3,6 @@
 
 use crate::leftover::{Leftover, LeftoverRule};
 use crate::ocf::{self, AgentName};
-use model::Version;
 use model::fold;
 use model::property::Property;
 
@@ -35,8 +34,6 @@ pub struct BuiltInType {
     pub name: &'static str,
     /// The DllName property, which selects the code that a resource host runs for this type.
     pub implementation: &'static str,
-    /// The functional level that introduced the type.
-    pub level: u16,
     /// The private properties of its resources, sorted by name.
     pub private: &'static [Property],
     /// Private properties that the implementation reads but the cluster does not know: they are neither validated nor
@@ -74,7 +71,6 @@ impl BuiltInType {
         BuiltInType {
             name,
             implementation,
-            level: Version::FIRST.level,
             private: &[],
             optional: &[],
             class: ResourceClass::Unknown,

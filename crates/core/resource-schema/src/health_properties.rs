@@ -7,11 +7,8 @@ use model::property::row::{dword, text};
 pub const HEALTH_CHECK: Property = text(
     "HealthCheck",
     "health check: http://127.0.0.1:8080/health, tcp://127.0.0.1:5432, or a command that exits with status 0 when healthy",
-)
-.since(2);
+);
 pub const HEALTH_CHECK_TIMEOUT: Property =
-    dword("HealthCheckTimeout", 5_000, Within(1, 3_600_000), "timeout for the health check").unit("ms").since(2);
+    dword("HealthCheckTimeout", 5_000, Within(1, 3_600_000), "timeout for the health check").unit("ms");
 pub const STARTUP_TIME: Property =
-    dword("StartupTime", 100, Within(0, 3_600_000), "how long it must run before it counts as online")
-        .unit("ms")
-        .since(2);
+    dword("StartupTime", 100, Within(0, 3_600_000), "how long it must run before it counts as online").unit("ms");

@@ -3,10 +3,10 @@
 //! [`LeftoverRule`]; docs/resource-types.md has the table.
 
 use crate::built_in::implementation;
+use model::Value;
 use model::property::Property;
 use model::property::row::text;
 use model::release::{TERMINATE_TIMEOUT_MS, terminate_limit_ms};
-use model::{Value, Version};
 
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum Leftover {
@@ -33,8 +33,6 @@ pub enum LeftoverRule {
 /// The inputs on which a resource's leftover may depend.
 pub struct ResourceSettings<'a> {
     pub type_name: &'a str,
-    /// The cluster's functional level.
-    pub level: u32,
     /// Looks up a private property by name.
     pub property: &'a dyn Fn(&str) -> Option<&'a Value>,
 }
@@ -44,8 +42,7 @@ pub const LEFTOVER: &str = "Leftover";
 pub(crate) const LEFTOVER_PROPERTY: Property = text(
     LEFTOVER,
     "what remains after its processes are killed: none, service (such as a container) or exclusive (such as a mounted disk)",
-)
-.since(Version::THIRD.level as u32);
+);
 
 impl ResourceSettings<'_> {
     pub fn leftover(&self) -> Leftover {
@@ -54,10 +51,6 @@ impl ResourceSettings<'_> {
             Some(LeftoverRule::Always(leftover)) => leftover,
             Some(LeftoverRule::Depends(rule)) => rule(self),
         }
-    }
-
-    pub(crate) fn has_level(&self, version: Version) -> bool {
-        self.level >= version.level.into()
     }
 
     /// Returns a trimmed text property, or an empty string if it is not set.
@@ -74,7 +67,7 @@ impl ResourceSettings<'_> {
 
     /// Returns the leftover that [`LEFTOVER`] declares. An unrecognized value counts as the strictest one.
     pub(crate) fn declared(&self) -> Option<Leftover> {
-        let word = Some(self.text(LEFTOVER)).filter(|word| !word.is_empty() && self.has_level(Version::THIRD))?;
+        let word = Some(self.text(LEFTOVER)).filter(|word| !word.is_empty())?;
         Some(Leftover::parse(word).unwrap_or(Leftover::Exclusive))
     }
 }
@@ -104,61 +97,61 @@ mod tests {
     use super::*;
     use Leftover::{Exclusive, Fenced, Nothing, Service};
 
-    /// Checks the leftover at levels 2 and 3. The value `0` is passed as a number.
+    /// The value `0` is passed as a number.
     #[track_caller]
-    fn check(type_name: &str, set: &[(&str, &str)], expected: [Leftover; 2]) {
+    fn check(type_name: &str, set: &[(&str, &str)], expected: Leftover) {
         let value = |text: &str| if text == "0" { Value::Dword(0) } else { Value::Sz(text.into()) };
         let set: Vec<(&str, Value)> = set.iter().map(|(name, text)| (*name, value(text))).collect();
         let property = |name: &str| set.iter().find(|(known, _)| *known == name).map(|(_, value)| value);
-        let found = [2, 3].map(|level| ResourceSettings { type_name, level, property: &property }.leftover());
+        let found = ResourceSettings { type_name, property: &property }.leftover();
         assert_eq!(found, expected, "{type_name} {set:?}");
     }
 
     #[test]
     fn leftovers_of_built_in_types() {
-        check("Generic Application", &[], [Nothing; 2]);
-        check("Generic Script", &[], [Service; 2]);
-        check("File Share", &[], [Nothing; 2]);
-        check("File Share", &[("Protocol", "nfs")], [Fenced; 2]);
-        check("Physical Disk", &[], [Fenced; 2]);
-        check("Physical Disk", &[("UseReservations", "0")], [Exclusive; 2]);
-        check("DRBD", &[], [Exclusive; 2]);
-        check("Virtual Machine", &[("Image", "/dev/vg/mail")], [Nothing; 2]);
-        check("Virtual Machine", &[("Image", "/dev/vg/mail"), ("UseReservations", "0")], [Nothing, Exclusive]);
-        check("Fax", &[], [Nothing; 2]);
+        check("Generic Application", &[], Nothing);
+        check("Generic Script", &[], Service);
+        check("File Share", &[], Nothing);
+        check("File Share", &[("Protocol", "nfs")], Fenced);
+        check("Physical Disk", &[], Fenced);
+        check("Physical Disk", &[("UseReservations", "0")], Exclusive);
+        check("DRBD", &[], Exclusive);
+        check("Virtual Machine", &[("Image", "/dev/vg/mail")], Nothing);
+        check("Virtual Machine", &[("Image", "/dev/vg/mail"), ("UseReservations", "0")], Exclusive);
+        check("Fax", &[], Nothing);
     }
 
     #[test]
     fn file_system_is_exclusive_unless_known_to_be_shared() {
         let agent = "ocf:heartbeat:Filesystem";
-        check(agent, &[], [Exclusive; 2]);
-        check(agent, &[("fstype", "xfs")], [Exclusive; 2]);
-        check(agent, &[("fstype", "beegfs")], [Exclusive; 2]);
-        check(agent, &[("fstype", "nfs4")], [Service; 2]);
-        check(agent, &[("fstype", "lustre"), ("device", "/dev/sdb")], [Service, Exclusive]);
-        check(agent, &[("fstype", "lustre"), ("device", "10.0.0.5@tcp:/data")], [Service; 2]);
+        check(agent, &[], Exclusive);
+        check(agent, &[("fstype", "xfs")], Exclusive);
+        check(agent, &[("fstype", "beegfs")], Exclusive);
+        check(agent, &[("fstype", "nfs4")], Service);
+        check(agent, &[("fstype", "lustre"), ("device", "/dev/sdb")], Exclusive);
+        check(agent, &[("fstype", "lustre"), ("device", "10.0.0.5@tcp:/data")], Service);
     }
 
     #[test]
     fn leftovers_of_agents() {
-        check("ocf:heartbeat:pgsql", &[], [Service; 2]);
-        check("ocf:heartbeat:exportfs", &[], [Exclusive; 2]);
-        check("ocf:heartbeat:ZFS", &[], [Exclusive; 2]);
+        check("ocf:heartbeat:pgsql", &[], Service);
+        check("ocf:heartbeat:exportfs", &[], Exclusive);
+        check("ocf:heartbeat:ZFS", &[], Exclusive);
         for name in ["ocf:lustre:Lustre", "ocf:heartbeat:aws-vpc-move-ip", "ocf:mine:Filesystem"] {
-            check(name, &[], [Service, Exclusive]);
+            check(name, &[], Exclusive);
         }
     }
 
     #[test]
     fn declared_leftover_overrides_default() {
         for type_name in ["Generic Script", "ocf:mine:keeper"] {
-            check(type_name, &[(LEFTOVER, "None")], [Service, Nothing]);
-            check(type_name, &[(LEFTOVER, "exclusive")], [Service, Exclusive]);
-            check(type_name, &[(LEFTOVER, "non")], [Service, Exclusive]);
+            check(type_name, &[(LEFTOVER, "None")], Nothing);
+            check(type_name, &[(LEFTOVER, "exclusive")], Exclusive);
+            check(type_name, &[(LEFTOVER, "non")], Exclusive);
         }
-        check("ocf:heartbeat:Filesystem", &[("fstype", "beegfs"), (LEFTOVER, "service")], [Exclusive, Service]);
-        check("DRBD", &[(LEFTOVER, "none")], [Exclusive; 2]);
-        check("Generic Service", &[(LEFTOVER, "service")], [Nothing; 2]);
+        check("ocf:heartbeat:Filesystem", &[("fstype", "beegfs"), (LEFTOVER, "service")], Service);
+        check("DRBD", &[(LEFTOVER, "none")], Exclusive);
+        check("Generic Service", &[(LEFTOVER, "service")], Service);
     }
 
     #[test]

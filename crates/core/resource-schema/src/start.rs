@@ -3,7 +3,6 @@
 use crate::leftover::{LEFTOVER, Leftover, ResourceSettings};
 use crate::network_names::NetworkNames;
 use model::checkpoint::Checkpoint;
-use model::property::Property;
 use model::release::{TERMINATE_TIMEOUT, TERMINATE_TIMEOUT_MS};
 use model::{Attempt, Epoch, GroupId, ResourceId, Value, limit};
 use std::time::Duration;
@@ -32,8 +31,6 @@ pub struct Start {
     pub deadlock_timeout_ms: u32,
     /// The resource should run in a host of its own.
     pub separate_monitor: bool,
-    /// The functional level of the cluster.
-    pub level: u32,
     /// The names by which clients reach the resource: those of the Network Name that it depends on or, with
     /// UseNetworkName, of another one in its group.
     pub network_names: Option<NetworkNames>,
@@ -97,13 +94,10 @@ impl Start {
         let declarations = [LEFTOVER, TERMINATE_TIMEOUT];
         self.properties.retain(|(name, _)| !declarations.iter().any(|it| it.eq_ignore_ascii_case(name)));
         self.properties.push((LEFTOVER.into(), Value::Sz("service".into())));
-        // Only the host reads the result, so it holds whatever the cluster's level is.
-        self.level = self.level.max(model::Version::FOURTH.level.into());
     }
 
     pub fn leftover(&self) -> Leftover {
-        ResourceSettings { type_name: &self.type_name, level: self.level, property: &|name| self.property(name) }
-            .leftover()
+        ResourceSettings { type_name: &self.type_name, property: &|name| self.property(name) }.leftover()
     }
 
     /// Returns the timeout for `terminate` when the node releases all its resources.
@@ -112,13 +106,8 @@ impl Start {
         Duration::from_millis(ms.into())
     }
 
-    /// Looks up a property by name, ignoring case. Properties of a functional level above the cluster's are treated as
-    /// absent.
+    /// Looks up a property by name, ignoring case.
     pub fn property(&self, name: &str) -> Option<&Value> {
-        let is_above_level = |row: &Property| row.level > self.level && row.name.eq_ignore_ascii_case(name);
-        if crate::private_properties(&self.type_name).iter().any(is_above_level) {
-            return None;
-        }
         self.properties.iter().find(|(known, _)| known.eq_ignore_ascii_case(name)).map(|(_, value)| value)
     }
 

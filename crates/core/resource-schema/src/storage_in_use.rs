@@ -7,7 +7,7 @@ use model::property::Property;
 use model::property::row::list;
 
 pub const STORAGE_IN_USE: Property =
-    list("StorageInUse", "the disks, volumes or images that it has last used, and starts with").read_only().since(4);
+    list("StorageInUse", "the disks, volumes or images that it has last used, and starts with").read_only();
 
 /// The DiskId or Image for which the record holds.
 pub const SETTING: &str = "for";

@@ -8,4 +8,4 @@ mod stream;
 
 pub use credentials::{Credentials, is_key_mismatch, key_of_certificate, key_of_pem, provider, seed_of_pem};
 pub use rustls::ServerConfig;
-pub use stream::{MaybeTls, TlsMode, TlsPeerInfo, accept, connect, open};
+pub use stream::{MaybeTls, TlsPeerInfo, accept, connect, open};

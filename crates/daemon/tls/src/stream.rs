@@ -26,14 +26,6 @@ pub enum MaybeTls {
     Encrypted(Box<TlsStream<BufReader<TcpStream>>>),
 }
 
-/// Selects plaintext or TLS for an outgoing connection.
-#[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub enum TlsMode {
-    Clear,
-    /// TLS with the key that the peer must have; `None` if it is not known yet.
-    Encrypted(Option<PublicKey>),
-}
-
 /// The authenticated key and the address of the peer.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub struct TlsPeerInfo {
@@ -42,8 +34,8 @@ pub struct TlsPeerInfo {
     pub from: Option<IpAddr>,
 }
 
-pub async fn open(stream: TcpStream, mode: TlsMode, credentials: &Credentials) -> Result<MaybeTls> {
-    let TlsMode::Encrypted(expected) = mode else { return Ok(MaybeTls::Clear(stream)) };
+/// Opens a link to a node. Accepts only the `expected` key, or any key if that is not known yet.
+pub async fn open(stream: TcpStream, expected: Option<PublicKey>, credentials: &Credentials) -> Result<MaybeTls> {
     let stream = connect(BufReader::with_capacity(READ_BYTES, stream), expected, credentials).await?;
     Ok(MaybeTls::Encrypted(Box::new(stream.into())))
 }

@@ -62,11 +62,10 @@ async fn link(me: u32, peer: u32, address: String) -> Links {
     links
 }
 
-/// Uses TLS, as nodes do. Set `CLEAR=1` to compare with plaintext.
+/// Uses TLS, as nodes do.
 fn trust(me: u32) -> Arc<Trust> {
-    let encrypted = std::env::var_os("CLEAR").is_none();
     let nodes = [1, 2].map(|node| (voter(node), Some(credentials(node).signing_key())));
-    Arc::new(Trust::new(credentials(me), [0; 32], Keyring { nodes: nodes.into(), encrypted, ..Keyring::default() }))
+    Arc::new(Trust::new(credentials(me), [0; 32], Keyring { nodes: nodes.into(), ..Keyring::default() }))
 }
 
 fn credentials(node: u32) -> Credentials {

@@ -3,12 +3,15 @@
 
 use crate::trust::PeerAuthError;
 use bytes::Bytes;
+use model::level::SUPPORTED_VERSIONS;
 use model::{Guid, Pass, VoterId};
 use tonic::metadata::{MetadataMap, MetadataValue};
 use tonic::{Request, Status};
 
 const CLUSTER_HEADER: &str = "quorate-cluster-bin";
 const VOTER_HEADER: &str = "quorate-voter";
+/// The highest functional level that the caller can run.
+const LEVEL_HEADER: &str = "quorate-level";
 
 /// The identity that this node presents to its peers.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
@@ -24,6 +27,7 @@ impl Identity {
         let metadata = request.metadata_mut();
         metadata.insert_bin(CLUSTER_HEADER, MetadataValue::from_bytes(&self.cluster_instance.0));
         metadata.insert(VOTER_HEADER, MetadataValue::from(self.me.as_u64()));
+        metadata.insert(LEVEL_HEADER, MetadataValue::from(SUPPORTED_VERSIONS.highest.level));
         request
     }
 
@@ -31,6 +35,12 @@ impl Identity {
     pub(crate) fn cluster(metadata: &MetadataMap) -> Option<Guid> {
         let bytes = metadata.get_bin(CLUSTER_HEADER)?.to_bytes().ok()?;
         bytes.as_ref().try_into().ok().map(Guid)
+    }
+
+    /// Returns whether the caller runs an earlier release. One that does not name its level does.
+    pub(crate) fn is_older(metadata: &MetadataMap) -> bool {
+        let level = metadata.get(LEVEL_HEADER).and_then(|value| value.to_str().ok()?.parse::<u16>().ok());
+        level < Some(SUPPORTED_VERSIONS.highest.level)
     }
 
     /// Returns the voter id that the caller claims. Fails unless it is another node of this cluster.
@@ -51,7 +61,7 @@ impl Identity {
 const PASS_HEADER: &str = "quorate-pass-bin";
 /// Marks the refusal of a caller that has the wrong key.
 const KEY_MISMATCH_HEADER: &str = "quorate-another-key";
-/// Marks the refusal of a plaintext caller.
+/// Marks the refusal of a plaintext caller. The previous release calls so until it has keys, and then tries TLS.
 const TLS_REQUIRED_HEADER: &str = "quorate-encrypted";
 /// Marks the refusal of an evicted node.
 const EVICTED_HEADER: &str = "quorate-evicted";
@@ -60,7 +70,7 @@ const LEFT_BEHIND_HEADER: &str = "quorate-left-behind";
 /// Added to the refusal of a node from another cluster: this cluster's instance ids from before quorum was forced.
 const FORCED_FROM_HEADER: &str = "quorate-forced-from-bin";
 
-/// Returns the refusal for an evicted node. The text is for releases that do not know the marker.
+/// Returns the refusal for an evicted node.
 pub(crate) fn evicted(by: VoterId) -> Status {
     let message = format!(
         "this node was evicted from the cluster, says node {}; quorate node reset --force makes its machine free for a cluster",
@@ -132,10 +142,6 @@ pub(crate) fn pass_of(metadata: &MetadataMap) -> Option<Bytes> {
 
 pub(crate) fn indicates_key_mismatch(status: &Status) -> bool {
     status.metadata().contains_key(KEY_MISMATCH_HEADER)
-}
-
-pub(crate) fn indicates_tls_required(status: &Status) -> bool {
-    status.metadata().contains_key(TLS_REQUIRED_HEADER)
 }
 
 pub(crate) fn indicates_evicted(status: &Status) -> bool {

@@ -29,7 +29,7 @@ pub fn incoming(listener: TcpListener) -> Incoming<TcpStream> {
     incoming_with_timeout(listener, FIRST_BYTE_TIMEOUT, async |stream| Ok(stream))
 }
 
-/// Like [`incoming`], for peers: TLS, or plaintext from a joining node or a node of the first release.
+/// Like [`incoming`], for peers: TLS, or plaintext from a joining machine.
 pub(crate) fn incoming_peers(listener: TcpListener, config: Arc<ServerConfig>) -> Incoming<MaybeTls> {
     incoming_with_timeout(listener, FIRST_BYTE_TIMEOUT, move |stream| accept(stream, config.clone()))
 }

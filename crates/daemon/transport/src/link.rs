@@ -1,8 +1,7 @@
 //! One outgoing link to a peer: connects, monitors the connection, and reconnects with backoff.
 
 use crate::identity::{
-    Identity, forced_from, indicates_evicted, indicates_key_mismatch, indicates_left_behind, indicates_tls_required,
-    with_pass,
+    Identity, forced_from, indicates_evicted, indicates_key_mismatch, indicates_left_behind, with_pass,
 };
 use crate::links::LinkEvent;
 use crate::queue::Queue;
@@ -13,6 +12,7 @@ use crate::{
     tcp_options,
 };
 use hyper_util::rt::TokioIo;
+use model::PublicKey;
 use model::{NodeId, PublicKey, VOTERS_MAX, VoterId};
 use peer_proto::peer::peer_client::PeerClient;
 use peer_proto::peer::{Introduced, Introductions};
@@ -22,7 +22,6 @@ use std::pin::pin;
 use std::sync::atomic::{AtomicBool, Ordering};
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 use std::time::{Duration, Instant};
-use tls::TlsMode;
 use tokio::sync::{Notify, watch};
 use tonic::transport::{Channel, Endpoint};
 use tonic::{Code, Status, Streaming};
@@ -49,8 +48,6 @@ pub(crate) struct Link {
     disconnects: watch::Sender<()>,
     pub(crate) queue: Arc<Queue>,
     connection: Mutex<Connection>,
-    /// True once the peer has demanded TLS, whatever this node's state says so far.
-    tls_required: AtomicBool,
     /// True once a connection attempt has failed.
     has_attempted: AtomicBool,
     reconnect: Notify,
@@ -79,7 +76,7 @@ struct Connection {
 impl Link {
     pub(crate) fn new(node: NodeId, address: String, role: LinkRole, context: &LinkContext) -> Link {
         let LinkContext { identity, trust, ack_timeout, .. } = context.clone();
-        let (queue, connection, tls_required) = (Arc::default(), Mutex::default(), AtomicBool::default());
+        let (queue, connection) = (Arc::default(), Mutex::default());
         let (disconnects, has_attempted) = (watch::Sender::new(()), AtomicBool::default());
         Link {
             node,
@@ -91,7 +88,7 @@ impl Link {
             disconnects,
             queue,
             connection,
-            tls_required,
+
             has_attempted,
             reconnect: Notify::new(),
         }
@@ -104,11 +101,6 @@ impl Link {
     /// Returns a receiver that is notified whenever the link goes down.
     pub(crate) fn disconnects(&self) -> watch::Receiver<()> {
         self.disconnects.subscribe()
-    }
-
-    /// Returns the TLS mode that is currently required for the peer.
-    fn tls_mode(&self) -> TlsMode {
-        self.trust.tls_mode_for(self.node, self.tls_required.load(Ordering::Relaxed))
     }
 
     /// Returns true if this link sends frequent HTTP/2 pings. An unacknowledged ping reveals a lost path, so that
@@ -141,7 +133,7 @@ impl Link {
 
     /// Returns a client on a new connection, so that bulk data does not delay messages.
     pub(crate) async fn dedicated_client(&self) -> Result<PeerClient<Channel>, Status> {
-        self.connect(self.tls_mode()).await.map(client)
+        self.connect(self.trust.key_of(self.node)).await.map(client)
     }
 
     fn connection(&self) -> MutexGuard<'_, Connection> {
@@ -209,14 +201,14 @@ impl Link {
         loop {
             keyring.mark_unchanged();
             ack_timeout.mark_unchanged();
-            let (tls_mode, pings_often) = (self.tls_mode(), self.pings_often());
-            let ended = match self.open(tls_mode).await {
+            let (key, pings_often) = (self.trust.key_of(self.node), self.pings_often());
+            let ended = match self.open(key).await {
                 Ok((channel, responses)) => {
                     if self.mark_up(channel) {
                         tracing::debug!(node = %self.node, address = self.address, "link up");
                     }
                     let since = Instant::now();
-                    let ended = self.monitor(responses, (tls_mode, pings_often), &mut keyring, &mut ack_timeout).await;
+                    let ended = self.monitor(responses, (key, pings_often), &mut keyring, &mut ack_timeout).await;
                     refusal = None;
                     if since.elapsed() > backoff {
                         backoff = BACKOFF_MIN;
@@ -228,10 +220,6 @@ impl Link {
             let status = match ended {
                 // The old connection stays in use until the new one is up.
                 Disconnect::SettingsChanged => continue,
-                Disconnect::Lost(status) if indicates_tls_required(&status) && tls_mode == TlsMode::Clear => {
-                    self.tls_required.store(true, Ordering::Relaxed);
-                    continue;
-                }
                 Disconnect::Lost(status) => status,
             };
             if self.mark_down() {
@@ -241,7 +229,7 @@ impl Link {
                 notify(LinkEvent::Evicted { by: self.node });
             } else if indicates_key_mismatch(&status) {
                 notify(LinkEvent::KeyRejected { by: self.node });
-            } else if indicates_left_behind(&status) && matches!(tls_mode, TlsMode::Encrypted(Some(_))) {
+            } else if indicates_left_behind(&status) && key.is_some() {
                 notify(LinkEvent::LeftBehind { by: self.node });
             }
             let forced_from = forced_from(&status);
@@ -264,8 +252,8 @@ impl Link {
         }
     }
 
-    async fn open(&self, tls_mode: TlsMode) -> Result<(Channel, Streaming<Introductions>), Status> {
-        let channel = match self.connect(tls_mode).await {
+    async fn open(&self, key: Option<PublicKey>) -> Result<(Channel, Streaming<Introductions>), Status> {
+        let channel = match self.connect(key).await {
             Err(status) if status.code() == Code::FailedPrecondition => {
                 self.announce_cluster().await;
                 return Err(status);
@@ -273,7 +261,7 @@ impl Link {
             connected => connected?,
         };
         // Send the pass only to its owner, authenticated by key.
-        let pass = matches!(tls_mode, TlsMode::Encrypted(Some(_))).then(|| self.trust.pass_for(self.node)).flatten();
+        let pass = key.is_some().then(|| self.trust.pass_for(self.node)).flatten();
         let request = with_pass(self.identity.request(self.queue.connect()), pass);
         // The peer accepts the call before it reads any message; one that does not counts as unreachable.
         let call = async { client(channel.clone()).exchange(request).await };
@@ -286,7 +274,7 @@ impl Link {
     /// Makes an empty call without verifying the key. The machine at the peer's address may have lost its state, and
     /// must learn that a cluster exists, but nothing else.
     async fn announce_cluster(&self) {
-        let Ok(channel) = self.connect(TlsMode::Encrypted(None)).await else { return };
+        let Ok(channel) = self.connect(None).await else { return };
         let call = self.identity.request(tokio_stream::empty());
         drop(tokio::time::timeout(CONNECT_TIMEOUT, client(channel).exchange(call)).await);
     }
@@ -295,7 +283,7 @@ impl Link {
     async fn monitor(
         &self,
         mut responses: Streaming<Introductions>,
-        (tls_mode, pings_often): (TlsMode, bool),
+        (key, pings_often): (Option<PublicKey>, bool),
         keyring: &mut watch::Receiver<Keyring>,
         ack_timeout: &mut watch::Receiver<Option<Duration>>,
     ) -> Disconnect {
@@ -317,14 +305,14 @@ impl Link {
                 () = &mut lost => return Disconnect::Lost(Status::unavailable("the link beside it is lost")),
                 response = responses.message() => match response {
                     // Ignore introductions from a peer that has not proved its key.
-                    Ok(Some(introductions)) if matches!(tls_mode, TlsMode::Encrypted(Some(_))) => {
+                    Ok(Some(introductions)) if key.is_some() => {
                         self.trust.introduce(self.node, decode_introductions(introductions));
                     }
                     Ok(Some(_)) => {}
                     Ok(None) => return Disconnect::Lost(Status::unavailable("closed by the peer")),
                     Err(status) => return Disconnect::Lost(status),
                 },
-                Ok(()) = keyring.changed() => if (self.tls_mode(), self.pings_often()) != (tls_mode, pings_often) {
+                Ok(()) = keyring.changed() => if (self.trust.key_of(self.node), self.pings_often()) != (key, pings_often) {
                     return Disconnect::SettingsChanged;
                 },
                 Ok(()) = ack_timeout.changed() => return Disconnect::SettingsChanged,
@@ -332,7 +320,7 @@ impl Link {
         }
     }
 
-    async fn connect(&self, tls_mode: TlsMode) -> Result<Channel, Status> {
+    async fn connect(&self, key: Option<PublicKey>) -> Result<Channel, Status> {
         let ack_timeout = *self.ack_timeout.borrow();
         let timed_out = |_| Status::deadline_exceeded("the peer does not answer");
         let unavailable = |error: Error| Status::unavailable(error.to_string());
@@ -344,7 +332,7 @@ impl Link {
             Ok(Err(error)) => self.connection().was_refused = error.kind() == ErrorKind::ConnectionRefused,
             Err(_) => self.connection().was_refused = false,
         }
-        let opening = tls::open(tcp.map_err(timed_out)?.map_err(unavailable)?, tls_mode, &self.trust.credentials);
+        let opening = tls::open(tcp.map_err(timed_out)?.map_err(unavailable)?, key, &self.trust.credentials);
         let opened = tokio::time::timeout(HANDSHAKE_TIMEOUT, opening).await.map_err(timed_out)?;
         let stream = opened.map_err(|error| match tls::is_key_mismatch(&error) {
             true => Status::failed_precondition(error.to_string()),

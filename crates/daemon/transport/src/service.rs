@@ -41,7 +41,8 @@ const RECONNECT_GRACE: Duration = Duration::from_secs(5);
 pub trait PeerHandler: Send + Sync + 'static {
     /// Called when a node opens its link to this one, before any of its messages, and when a rejected caller claims to
     /// be that node. `is_member` is true if it is or was a node of the cluster.
-    fn on_peer_call(&self, _by: VoterId, _is_member: bool) {}
+    /// `is_older` is true if it runs an earlier release.
+    fn on_peer_call(&self, _by: VoterId, _is_member: bool, _is_older: bool) {}
 
     /// Handles a message for this node, in order per sender. Must not block, because the sender's next message waits
     /// for it. The log's own limit on messages in flight bounds their number.
@@ -232,17 +233,19 @@ impl Peer for PeerService {
         request: Request<Streaming<ConsensusMessage>>,
     ) -> Result<Response<Self::ExchangeStream>, Status> {
         let is_member = pass_of(request.metadata()).is_some_and(|pass| self.trust.is_member(&pass));
+        let (is_older, has_keys) = (Identity::is_older(request.metadata()), self.trust.watch().borrow().has_keys());
         let (from, key) = match self.caller(&request) {
             Ok(from) => (from, peer_key(&request)),
             Err(status) => {
                 // A caller that this node does not recognize may have the newer state.
                 if let Ok(claimed) = self.identity.check(request.metadata()) {
-                    self.handler.on_peer_call(claimed, is_member);
+                    // Where callers can prove who they are, a stranger must not be able to stop this node.
+                    self.handler.on_peer_call(claimed, is_member, is_older && !has_keys);
                 }
                 return Err(status);
             }
         };
-        self.handler.on_peer_call(from, is_member || !self.trust.watch().borrow().encrypted);
+        self.handler.on_peer_call(from, is_member || !has_keys, is_older);
         let (responses, stream) = mpsc::channel(1);
         let service = self.clone();
         tokio::spawn(async move {

@@ -64,7 +64,7 @@ mod tests {
     use super::*;
     use tokio::net::TcpListener;
 
-    /// Both ends respect the limit, whichever of them sets it: the other may run an older release.
+    /// Both ends respect the limit, whichever of them sets it.
     #[tokio::test]
     async fn segment_limit_on_one_end_applies_to_both() {
         for (on_client, on_server) in [(true, false), (false, true)] {

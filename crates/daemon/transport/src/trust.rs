@@ -4,18 +4,24 @@
 use model::{NodeId, Pass, PublicKey, VoterId};
 use std::collections::BTreeMap;
 use std::sync::{Mutex, MutexGuard, PoisonError};
-use tls::{Credentials, TlsMode};
+use tls::Credentials;
 use tokio::sync::watch;
 
-/// The keys and TLS policy from the cluster state.
+/// The keys from the cluster state.
 #[derive(Clone, Default, PartialEq, Eq, Debug)]
 pub struct Keyring {
     /// Every node, with its certificate key if that is known.
     pub nodes: BTreeMap<VoterId, Option<PublicKey>>,
     /// The pass of each node, which members present when they call it.
     pub passes: BTreeMap<NodeId, Pass>,
-    /// True if plaintext connections are neither made nor accepted.
-    pub encrypted: bool,
+}
+
+impl Keyring {
+    /// Without any key there is nobody to introduce a node, so every caller is taken at its word. That lasts until the
+    /// first member has stored its key.
+    pub(crate) fn has_keys(&self) -> bool {
+        self.nodes.values().any(Option::is_some)
+    }
 }
 
 /// The reason why a caller failed authentication.
@@ -57,15 +63,9 @@ impl Trust {
         self.keyring.subscribe()
     }
 
-    /// Returns the TLS mode for connecting to `node`. `force_tls` selects TLS regardless of the state.
-    pub(crate) fn tls_mode_for(&self, node: NodeId, force_tls: bool) -> TlsMode {
-        let keyring = self.keyring.borrow();
-        let known = keyring.nodes.iter().rfind(|(voter, _)| voter.node == node);
-        if keyring.encrypted || force_tls {
-            TlsMode::Encrypted(known.and_then(|(_, key)| *key))
-        } else {
-            TlsMode::Clear
-        }
+    /// Returns the key that `node` has to prove, if it is known.
+    pub(crate) fn key_of(&self, node: NodeId) -> Option<PublicKey> {
+        self.keyring.borrow().nodes.iter().rfind(|(voter, _)| voter.node == node).and_then(|(_, key)| *key)
     }
 
     /// Checks that the peer may be `caller`. `peer_key` is the key that it has proved; `None` on a plaintext
@@ -73,10 +73,9 @@ impl Trust {
     pub(crate) fn check(&self, caller: VoterId, peer_key: Option<PublicKey>) -> Result<(), PeerAuthError> {
         let keyring = self.keyring.borrow();
         match (peer_key, keyring.nodes.get(&caller)) {
-            (None, _) if keyring.encrypted => Err(PeerAuthError::TlsRequired),
-            (None, _) => Ok(()),
+            (None, _) => Err(PeerAuthError::TlsRequired),
             (Some(peer_key), Some(Some(known))) if peer_key != *known => Err(PeerAuthError::KeyMismatch),
-            (Some(peer_key), None) if keyring.encrypted && !self.was_introduced(caller, peer_key) => {
+            (Some(peer_key), None) if keyring.has_keys() && !self.was_introduced(caller, peer_key) => {
                 Err(PeerAuthError::UnknownNode)
             }
             _ => Ok(()),
@@ -124,15 +123,15 @@ mod tests {
         VoterId { node: NodeId(node), storage }
     }
 
-    fn trust(encrypted: bool) -> Trust {
-        let nodes = BTreeMap::from([(voter(1, 1), Some(KEY)), (voter(2, 1), None)]);
-        Trust::new(Credentials::new(&[7; 32], "n3"), [8; 32], Keyring { nodes, encrypted, ..Keyring::default() })
+    fn trust(has_keys: bool) -> Trust {
+        let nodes = BTreeMap::from([(voter(1, 1), has_keys.then_some(KEY)), (voter(2, 1), None)]);
+        Trust::new(Credentials::new(&[7; 32], "n3"), [8; 32], Keyring { nodes, ..Keyring::default() })
     }
 
     #[test]
     fn caller_is_authenticated_by_its_key() {
         use PeerAuthError::{KeyMismatch, TlsRequired, UnknownNode};
-        for (encrypted, caller, peer_key, expected) in [
+        for (has_keys, caller, peer_key, expected) in [
             (true, voter(1, 1), Some(KEY), Ok(())),
             (true, voter(1, 1), Some(OTHER), Err(KeyMismatch)),
             (true, voter(1, 1), None, Err(TlsRequired)),
@@ -142,12 +141,10 @@ mod tests {
             // The same node with a new disk is a different voter.
             (true, voter(1, 2), Some(KEY), Err(UnknownNode)),
             (true, voter(9, 1), Some(KEY), Err(UnknownNode)),
-            (false, voter(9, 1), None, Ok(())),
-            (false, voter(1, 1), None, Ok(())),
-            (false, voter(1, 1), Some(OTHER), Err(KeyMismatch)),
+            (false, voter(1, 1), None, Err(TlsRequired)),
             (false, voter(9, 1), Some(OTHER), Ok(())),
         ] {
-            assert_eq!(trust(encrypted).check(caller, peer_key), expected, "{encrypted} {caller:?} {peer_key:?}");
+            assert_eq!(trust(has_keys).check(caller, peer_key), expected, "{has_keys} {caller:?} {peer_key:?}");
         }
     }
 
@@ -157,7 +154,7 @@ mod tests {
         trust.introduce(NodeId(1), BTreeMap::from([(voter(9, 1), KEY)]));
         assert_eq!(trust.check(voter(9, 1), Some(KEY)), Ok(()));
         assert_eq!(trust.check(voter(9, 1), Some(OTHER)), Err(PeerAuthError::UnknownNode));
-        trust.set(Keyring { nodes: BTreeMap::from([(voter(2, 1), None)]), encrypted: true, ..Keyring::default() });
+        trust.set(Keyring { nodes: BTreeMap::from([(voter(2, 1), None)]), ..Keyring::default() });
         assert_eq!(trust.check(voter(9, 1), Some(KEY)), Err(PeerAuthError::UnknownNode));
     }
 
@@ -171,12 +168,7 @@ mod tests {
     }
 
     #[test]
-    fn tls_mode_follows_the_keyring() {
-        assert_eq!(trust(false).tls_mode_for(NodeId(1), false), TlsMode::Clear);
-        for (trust, encrypted) in [(trust(true), false), (trust(false), true)] {
-            assert_eq!(trust.tls_mode_for(NodeId(1), encrypted), TlsMode::Encrypted(Some(KEY)));
-            assert_eq!(trust.tls_mode_for(NodeId(2), encrypted), TlsMode::Encrypted(None));
-            assert_eq!(trust.tls_mode_for(NodeId(9), encrypted), TlsMode::Encrypted(None));
-        }
+    fn key_of_a_peer_comes_from_the_keyring() {
+        assert_eq!([1, 2, 9].map(|node| trust(true).key_of(NodeId(node))), [Some(KEY), None, None]);
     }
 }

@@ -72,7 +72,7 @@ events! {
     36 "A node is not quarantined, although its service failed repeatedly."
         "Too many nodes are already quarantined, or there is no other node to run its groups."
         "Find out why its service fails: `journalctl -u quorate` on that machine.";
-    38 "A node is quarantined: it gets only groups that no other node can run. Below functional level 4, it may not join."
+    38 "A node is quarantined: it gets only groups that no other node can run."
         "Its service ended unexpectedly several times within an hour (QuarantineThreshold)."
         "Find out why, then end the quarantine with `quorate node clear-quarantine NODE`.";
     39 "A node is no longer quarantined."
@@ -487,7 +487,7 @@ events! {
         "Watchdog fencing was turned off, or the node is about to try its device again."
         "Nothing.";
     1008 "A node cannot arm its watchdog, so exclusive resources do not fail over from it by themselves."
-        "The device is missing or belongs to another program, or the resource host is from an earlier release."
+        "The device is missing, or belongs to another program."
         "`quorate validate` shows the next step.";
     1020 "A retry has failed on every node that it could try."
         "The cause of the failure is still there."
@@ -534,6 +534,12 @@ events! {
     1047 "A replica takes a new base backup, and its old data is deleted."
         "It was requested with `quorate replica rebuild`."
         "Nothing.";
+    1060 "The stored data of an earlier release was raised to the functional level of this program."
+        "The cluster was started with a program that cannot run the level that it had."
+        "Nothing. The earlier release cannot open the data any more.";
+    1061 "A value or key in the cluster database was renamed."
+        "An application had stored it under a name that a later functional level uses for a setting."
+        "Tell the application the new name. If it was meant as that setting, set the property.";
 }
 
 #[cfg(test)]

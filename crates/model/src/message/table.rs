@@ -1,6 +1,6 @@
 //! The message table: the number, arguments and wording of every message of the cluster.
 //!
-//! Many rows are fragments that are inserted into others. At functional level 1 messages are stored as text, and some
+//! Many rows are fragments that are inserted into others. The oldest events are stored as text, and some
 //! code recognizes that text: search for a row's wording before you change it.
 
 use super::MessageArg;
@@ -626,7 +626,7 @@ message_table! {
     782 MoreWasChanged { more } "The same request made {more} more changes: `quorate history` lists them.";
     // Live migration of virtual machines.
     850 MachineIsShutDownToMove { resource to why } "\"{resource}\" cannot be live-migrated to {to}, so it is shut down and started there: {why}.";
-    // Added in functional level 3.
+    // The witness's latency, freezing, and stops that fail.
     860 LeasesFollowWitness { lease_ms latency_ms } "Leases now last {lease_ms} ms, because a request to the witness takes up to {latency_ms} ms.";
     861 LeasesAreAsSetAgain { lease_ms } "Leases last {lease_ms} ms again, as set by the cluster's properties.";
     862 TokenIsRevoked {} "The token no longer has the right to change this cluster";
@@ -758,4 +758,7 @@ message_table! {
     // Restarts as in Pacemaker.
     1052 ItsStartFailureIsFatal {} "its StartFailureIsFatal is 1";
     1053 AnyNumber {} "any number";
+    // Migration.
+    1060 DataWasRaised { old version } "The stored data was raised from functional level {old} to {version}.";
+    1061 DataWasSetAside { what name } "{what} was renamed to \"{name}\", because its name now has a meaning of its own.";
 }

@@ -5,8 +5,8 @@ use std::fmt::Write;
 
 /// Renders a table of properties as Markdown.
 pub fn markdown(table: &[Property]) -> String {
-    let mut text = String::from("| Name | Syntax | Access | Default | Range | Level | Meaning |\n");
-    text.push_str("| --- | --- | --- | --- | --- | --- | --- |\n");
+    let mut text = String::from("| Name | Syntax | Access | Default | Range | Meaning |\n");
+    text.push_str("| --- | --- | --- | --- | --- | --- |\n");
     for property in table {
         let access = match property.access {
             Access::ReadWrite => "read, write",
@@ -18,7 +18,6 @@ pub fn markdown(table: &[Property]) -> String {
             access.to_owned(),
             with_unit(property, default(property)),
             with_unit(property, range(property)),
-            property.level.to_string(),
             description(property),
         ];
         let cells: Vec<String> = cells.iter().map(|cell| cell.replace('|', "\\|")).collect();

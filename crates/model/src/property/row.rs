@@ -44,8 +44,8 @@ const fn row(
     range: Range,
     meaning: &'static str,
 ) -> Property {
-    let (access, level, unit, required) = (Access::ReadWrite, 1, "", false);
-    Property { name, syntax, default, range, access, level, meaning, unit, required }
+    let (access, unit, required) = (Access::ReadWrite, "", false);
+    Property { name, syntax, default, range, access, meaning, unit, required }
 }
 
 impl Property {
@@ -60,12 +60,6 @@ impl Property {
 
     pub const fn required(self) -> Property {
         Property { required: true, ..self }
-    }
-
-    /// Sets the functional level that introduced the property. Below that level, a value of this name is a user-defined
-    /// property.
-    pub const fn since(self, level: u32) -> Property {
-        Property { level, ..self }
     }
 
     pub const fn unit(self, unit: &'static str) -> Property {

@@ -79,7 +79,9 @@ pub fn command_from_wire(command: wire::Command) -> Result<Command, DecodeError>
             steps: decode_all(transaction.steps, command_from_wire)?,
             seen: transaction.seen,
         }),
-        Wire::Form(_) | Wire::Reports(_) | Wire::Vault(_) | Wire::Tick(_) => return Err(DecodeError::NotOfClients),
+        Wire::Form(_) | Wire::Reports(_) | Wire::Vault(_) | Wire::Tick(_) | Wire::Migrate(_) => {
+            return Err(DecodeError::NotOfClients);
+        }
         Wire::Planned(_) => return Err(DecodeError::NotOfClients),
     })
 }

@@ -26,12 +26,15 @@ pub struct Entry {
     pub account: ::prost::alloc::string::String,
     #[prost(string, tag = "441")]
     pub machine: ::prost::alloc::string::String,
+    /// The Win32 code of the reply that the leader has computed, for an entry with a reply. From functional level 5 on.
+    #[prost(uint32, optional, tag = "800")]
+    pub result: ::core::option::Option<u32>,
 }
 #[derive(Clone, PartialEq, ::prost::Message)]
 pub struct Command {
     #[prost(
         oneof = "command::Command",
-        tags = "1, 2, 3, 4, 5, 6, 7, 8, 9, 160, 120, 121, 320, 300, 760, 780"
+        tags = "1, 2, 3, 4, 5, 6, 7, 8, 9, 160, 120, 121, 320, 300, 760, 780, 800"
     )]
     pub command: ::core::option::Option<command::Command>,
 }
@@ -71,6 +74,9 @@ pub mod command {
         Planned(::prost::alloc::boxed::Box<super::Planned>),
         #[prost(message, tag = "780")]
         Transaction(super::Transaction),
+        /// The version to which stored data is raised: major \<\< 16 | minor.
+        #[prost(uint32, tag = "800")]
+        Migrate(u32),
     }
 }
 /// An administrator's request that is applied only if nothing has happened since it was planned.

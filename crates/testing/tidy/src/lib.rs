@@ -49,3 +49,13 @@ pub fn read(path: &Path) -> (String, String) {
     let text = std::fs::read_to_string(path).unwrap_or_else(|error| panic!("{name} cannot be read: {error}"));
     (name, text)
 }
+
+/// Returns the code below `src` without its tests.
+pub fn product_sources() -> Vec<(String, String)> {
+    let sources = rust_sources().into_iter().map(|path| read(&path));
+    let product =
+        sources.filter(|(name, _)| name.contains("/src/") && !name.ends_with("/tests.rs") && !name.contains("/tests/"));
+    product
+        .map(|(name, text)| (name, text.split("#[cfg(test)]\nmod tests {").next().unwrap_or_default().to_owned()))
+        .collect()
+}

@@ -14,5 +14,7 @@ pub mod command;
 mod replica;
 pub mod snapshot;
 
-pub use command::{command_from_wire, command_to_wire, decode_entry, encode_entry};
+pub use command::{
+    command_from_wire, command_to_wire, decode_entry, decode_entry_and_result, encode_entry, with_result,
+};
 pub use proto::DecodeError;

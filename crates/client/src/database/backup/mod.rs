@@ -150,7 +150,10 @@ fn changed_values(step: &Command) -> usize {
 }
 
 fn parse_backup(file: &[u8]) -> Result<Backup, Refusal> {
-    let configured = |backup: Backup| Backup { hive: api::copies::without_copies(&backup.hive), ..backup };
+    let configured = |mut backup: Backup| {
+        api::migration::raise_backup(&mut backup.hive);
+        Backup { hive: api::copies::without_copies(&backup.hive), ..backup }
+    };
     decode_backup(file).map(configured).map_err(|error| Refusal {
         message: format!("This is not a valid backup of a cluster database ({error})"),
         ..decode_failed(&error)

@@ -130,10 +130,10 @@ impl State {
     }
 
     pub(crate) fn configured_address(&self, resource: ResourceId) -> Option<IpAddr> {
-        if self.version() >= model::Version::THIRD {
-            return self.effective_address(resource).parse().ok();
+        if self.config.old_logs.ignores_leased_addresses {
+            return self.own_private_text(resource, ADDRESS_PROPERTY)?.parse().ok();
         }
-        self.own_private_text(resource, ADDRESS_PROPERTY)?.parse().ok()
+        self.effective_address(resource).parse().ok()
     }
 
     /// Returns the configured or automatic metric; 0 if the network does not exist.

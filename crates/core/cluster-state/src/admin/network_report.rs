@@ -18,7 +18,7 @@ use model::ObjectKind;
 use model::fold::fold;
 use model::hive::Hive;
 use model::property;
-use model::{Guid, Incarnation, NetInterfaceId, NetworkId, NodeId, Refused, Subnet, Value, Version, message};
+use model::{Guid, Incarnation, NetInterfaceId, NetworkId, NodeId, Refused, Subnet, Value, message};
 use std::collections::{BTreeMap, BTreeSet};
 
 /// The network that an adapter belongs to: an existing one, or one to be created.
@@ -232,7 +232,7 @@ impl State {
             match current {
                 Some(current) => {
                     draft_interface(draft, current.id, &name, adapter, true)?;
-                    if same_adapter && self.config.cluster.version >= Version::SECOND {
+                    if same_adapter && !self.config.old_logs.forgets_lost_subnets {
                         self.retain_lost_subnets(draft, current.id, adapter)?;
                     }
                 }

@@ -65,7 +65,10 @@ impl Apply<'_> {
         let object = Object::Resource(resource);
         let (mut draft, mut any_changed) = (Draft::new(self.state), false);
         for (name, value) in values {
-            let row = self.state.private_row(&object, name).filter(|row| row.access == Access::ReadOnly);
+            let row = self
+                .state
+                .property_row(&object, PropertyScope::Private, name)
+                .filter(|row| row.access == Access::ReadOnly);
             let matching = row.filter(|row| row.syntax.value_type_name() == value.type_name());
             let changed = matching.map(|row| {
                 draft.change_property_if_different(&object, PropertyScope::Private, row.name, Some(value.clone()))
@@ -87,7 +90,7 @@ impl Apply<'_> {
         }
     }
 
-    pub(super) fn write(&mut self, change: impl FnOnce(&mut Draft) -> Result<(), Refused>) {
+    pub(crate) fn write(&mut self, change: impl FnOnce(&mut Draft) -> Result<(), Refused>) {
         let mut draft = Draft::new(self.state);
         change(&mut draft).unwrap_or_else(|refusal| panic!("the hive rejected an internal write: {refusal}"));
         self.commit(draft);

@@ -11,7 +11,7 @@ use crate::command::{
 };
 use crate::outcome::{Level, Reply};
 use api::keys::Object;
-use model::{Refused, Version, Win32Code, message, shell_word};
+use model::{Refused, Win32Code, message, shell_word};
 
 /// Maximum number of events that the steps of a transaction record, so that a long one does not evict older events.
 const EVENTS_MAX: usize = 100;
@@ -21,14 +21,13 @@ impl Apply<'_> {
     /// seen, or with the error and index of the first refused step.
     pub(crate) fn apply_transaction(&mut self, transaction: &Transaction) -> Result<Reply, Refused> {
         let Transaction { steps, seen } = transaction;
-        self.state.check_level(Version::SECOND)?;
         let latest = self.state.history.latest();
         if seen.is_some_and(|seen| seen < latest) {
             let message = message!(ChangedMeanwhile { change: latest });
             return Err(Refused::new(Win32Code::ERROR_REVISION_MISMATCH, message).next("quorate history"));
         }
         let is_batch = |step: &Command| matches!(step, Command::Registry(RegistryCommand::Batch { .. }));
-        let is_allowed = |step: &Command| step.is_step() || self.state.is_record_change(step) && !is_batch(step);
+        let is_allowed = |step: &Command| step.is_step() || api::record::changes_a_record(step) && !is_batch(step);
         if let Some(index) = steps.iter().position(|step| !is_allowed(step)) {
             return Err(Refused::new(Win32Code::ERROR_INVALID_PARAMETER, message!(IsNoStep)).of_step(index));
         }

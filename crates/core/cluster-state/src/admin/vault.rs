@@ -144,7 +144,7 @@ impl State {
         self.vault_value(keys::VAULT_NODES, node)
     }
 
-    /// Returns the public key of a node's certificate. Available from functional level 2 on.
+    /// Returns the public key of a node's certificate.
     pub fn signing_key(&self, node: NodeId) -> Option<PublicKey> {
         self.vault_value(keys::VAULT_SIGNING, node)?.as_ref().try_into().ok()
     }

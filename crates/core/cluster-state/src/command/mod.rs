@@ -16,8 +16,8 @@ pub use rolling_update::{StepOutcome, UpdateStepReport};
 
 use bytes::Bytes;
 use model::{
-    Attempt, ClusterTime, Epoch, Feature, GroupId, Guid, Incarnation, NetInterfaceId, NodeId, Reason, ReleaseCause,
-    RequestId, Requester, ResourceId, Version, VersionRange, WallTime,
+    Attempt, ClusterTime, Epoch, GroupId, Guid, Incarnation, NetInterfaceId, NodeId, Reason, ReleaseCause, RequestId,
+    Requester, ResourceId, Version, VersionRange, WallTime,
 };
 
 /// One entry of the log.
@@ -36,7 +36,7 @@ pub struct Entry {
     pub request_age_ms: u64,
     /// The client's reason for the request, recorded in events.
     pub reason: Option<Reason>,
-    /// The sender of the request, recorded in events. Absent at functional level 1.
+    /// The sender of the request, recorded in events.
     pub requester: Option<Requester>,
     pub command: LogCommand,
 }
@@ -47,8 +47,7 @@ pub enum LogCommand {
     Form(Form),
     /// A client request.
     Client(Command),
-    /// A client request that is executed only if no event was recorded since it was planned (policies 20.4). Requires
-    /// functional level 2.
+    /// A client request that is executed only if no event was recorded since it was planned (policies 20.4).
     Planned {
         /// Sequence number of the next event at the time of planning.
         next_event: u64,
@@ -60,6 +59,8 @@ pub enum LogCommand {
     Reports(Reports),
     /// Advances time because a timer is due.
     Tick,
+    /// Raises stored data that this program cannot run to this version (policies 18.17).
+    Migrate(Version),
 }
 
 impl From<Command> for LogCommand {
@@ -71,43 +72,6 @@ impl From<Command> for LogCommand {
 impl From<MemberCommand> for LogCommand {
     fn from(command: MemberCommand) -> LogCommand {
         LogCommand::Member(command)
-    }
-}
-
-impl LogCommand {
-    /// Returns the functional level that introduced this command. Older releases cannot decode it from the log.
-    pub fn min_version(&self) -> Version {
-        match self {
-            LogCommand::Client(
-                Command::Node(NodeCommand::ConfirmOff { .. })
-                | Command::Cluster(ClusterCommand::SetWitness { .. })
-                | Command::Transaction(_),
-            )
-            | LogCommand::Member(
-                MemberCommand::Compare
-                | MemberCommand::Digest { .. }
-                | MemberCommand::RanOutsideCluster { .. }
-                | MemberCommand::Described { .. }
-                | MemberCommand::MemoryCopied { .. }
-                | MemberCommand::MissingVolumes { .. },
-            ) => Version::SECOND,
-            LogCommand::Planned { .. } => Version::SECOND,
-            LogCommand::Member(
-                MemberCommand::WitnessLatency { .. }
-                | MemberCommand::Rejoin(_)
-                | MemberCommand::Thawed(_)
-                | MemberCommand::CheckResults(_)
-                | MemberCommand::HookFailed(_)
-                | MemberCommand::Replica(_),
-            ) => Version::THIRD,
-            LogCommand::Member(MemberCommand::SwitchingOver { .. }) => Feature::MigrationChecks.since(),
-            LogCommand::Member(MemberCommand::Host(_)) => Feature::HostReports.since(),
-            LogCommand::Member(MemberCommand::Leftovers(_) | MemberCommand::StopOverdue { .. }) => {
-                Feature::StopConfirmation.since()
-            }
-            LogCommand::Member(MemberCommand::UpdateStep(_)) => Feature::RollingUpdates.since(),
-            _ => Version::FIRST,
-        }
     }
 }
 
@@ -205,27 +169,27 @@ pub enum MemberCommand {
         adapters: Vec<Adapter>,
     },
     /// The complete list of peer interfaces that this incarnation cannot reach although their nodes respond on another
-    /// network, sent on every change (policies 16). Requires functional level 2.
+    /// network, sent on every change (policies 16).
     UnreachableInterfaces {
         node: NodeId,
         incarnation: Incarnation,
         interfaces: Vec<NetInterfaceId>,
     },
     /// Power fencing succeeded: a power agent has powered the machine off and verified it, so nothing runs there
-    /// (leases 23). `incarnation` is the node's incarnation when fencing started, if any. Requires functional level 2.
+    /// (leases 23). `incarnation` is the node's incarnation when fencing started, if any.
     PoweredOff {
         node: NodeId,
         incarnation: Option<Incarnation>,
     },
     /// The systemd service of a resource was found running on a node where the cluster had not started it, and was
-    /// stopped (policies 22.5). Requires functional level 2.
+    /// stopped (policies 22.5).
     RanOutsideCluster {
         node: NodeId,
         incarnation: Incarnation,
         resource: ResourceId,
         service: String,
     },
-    /// The type of an online resource reports a new description (policies 28). Requires functional level 2.
+    /// The type of an online resource reports a new description (policies 28).
     Described {
         node: NodeId,
         incarnation: Incarnation,
@@ -239,7 +203,6 @@ pub enum MemberCommand {
         attempt: Attempt,
     },
     /// Copying a virtual machine's memory to the target of its group's move has finished or failed (policies 31).
-    /// Requires functional level 2.
     MemoryCopied {
         node: NodeId,
         incarnation: Incarnation,
@@ -249,7 +212,7 @@ pub enum MemberCommand {
         problem: String,
     },
     /// The complete list of shared volumes that are unavailable to this incarnation, by disk and with the reason, sent
-    /// on every change (policies 17.6). Requires functional level 2.
+    /// on every change (policies 17.6).
     MissingVolumes {
         node: NodeId,
         incarnation: Incarnation,
@@ -258,8 +221,7 @@ pub enum MemberCommand {
     Evict {
         node: String,
     },
-    /// Latency of a request to the witness; 0 if leases need not allow for it (policies 15.2). Requires functional
-    /// level 3.
+    /// Latency of a request to the witness; 0 if leases need not allow for it (policies 15.2).
     WitnessLatency {
         ms: u32,
     },
@@ -288,7 +250,7 @@ pub enum MemberCommand {
 }
 
 /// An isolated incarnation has cleaned up every group that it lost up to `generation`, and asks to be a member again
-/// (leases 33). Requires functional level 3.
+/// (leases 33).
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub struct Rejoin {
     pub node: NodeId,
@@ -298,7 +260,7 @@ pub struct Rejoin {
     pub pid: u32,
 }
 
-/// The node checks whose results have changed on a node (policies 32.2). Requires functional level 3.
+/// The node checks whose results have changed on a node (policies 32.2).
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub struct CheckResults {
     pub node: NodeId,
@@ -307,7 +269,7 @@ pub struct CheckResults {
     pub results: Vec<(String, Option<String>)>,
 }
 
-/// Changes the record of a replicated resource (policies 34, 35). Requires functional level 3.
+/// Changes the record of a replicated resource (policies 34, 35).
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub struct ReplicaCommand {
     /// The copy that sends the command. A forced promotion names the resource in the template.
@@ -316,7 +278,7 @@ pub struct ReplicaCommand {
     pub change: replication::Change,
 }
 
-/// A hook of a group has failed on a node (policies 32.11). Requires functional level 3.
+/// A hook of a group has failed on a node (policies 32.11).
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub struct HookFailure {
     pub node: NodeId,
@@ -326,7 +288,7 @@ pub struct HookFailure {
     pub reason: String,
 }
 
-/// A node has a lease again, and has thawed its resources (leases 29). Requires functional level 3.
+/// A node has a lease again, and has thawed its resources (leases 29).
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub struct Thawed {
     pub node: NodeId,

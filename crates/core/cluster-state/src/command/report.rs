@@ -55,8 +55,7 @@ pub enum ReportStatus {
     Online,
     /// Stopped gracefully; nothing of the attempt is left.
     Offline,
-    /// Like [`ReportStatus::Offline`], and another node has received the machine's entire state (policies 31). Requires
-    /// functional level 2.
+    /// Like [`ReportStatus::Offline`], and another node has received the machine's entire state (policies 31).
     HandedOver,
     /// Failed. If `gone` is set, nothing of the attempt is left; otherwise it is being terminated and `Gone` follows.
     Failed {
@@ -64,8 +63,7 @@ pub enum ReportStatus {
     },
     /// The leftovers of a failed or terminated attempt are gone.
     Gone,
-    /// The host killed the attempt because the lease expired, and nothing of it is left (leases 28). Requires
-    /// functional level 3.
+    /// The host killed the attempt because the lease expired, and nothing of it is left (leases 28).
     Aborted,
     /// The resource type has locked or unlocked the resource (policies 10, locked mode).
     Locked {

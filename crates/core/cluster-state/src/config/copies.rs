@@ -30,14 +30,14 @@ impl Config {
             let node = reader.dword(COPY_NODE)?.ok_or_else(|| reader.corruption("is a copy without a node"))?;
             return Ok(GroupKind::Copy { template, node: NodeId(node) });
         }
-        Ok(match self.level_3_value(reader, COPIES) {
+        Ok(match reader.key.value(COPIES) {
             Some(Value::Dword(count @ 1..)) => GroupKind::Template { count: limit::from_number(*count) },
             _ => GroupKind::Ordinary,
         })
     }
 
     pub(super) fn read_copy_of<Id: FromStr>(&self, reader: &KeyReader<'_>) -> Result<Option<Id>, Corruption> {
-        self.level_3_value(reader, COPY_OF).map_or(Ok(None), |_| reader.parsed(COPY_OF))
+        reader.parsed(COPY_OF)
     }
 
     pub(super) fn index_kind(&mut self, id: GroupId, old: GroupKind, new: GroupKind) {

@@ -19,7 +19,7 @@ use model::limit;
 use model::property;
 use model::security::access::{self, AccessList};
 use model::watchdog::TIMEOUT_PROPERTY;
-use model::{Feature, GroupId, NodeId, ResourceId, Value, Version};
+use model::{GroupId, NodeId, ResourceId, Value};
 use std::fmt;
 use std::str::FromStr;
 use std::sync::Arc;
@@ -76,6 +76,7 @@ impl Config {
 
     /// Derives one object again, or removes it if its key no longer exists.
     pub(crate) fn derive(&mut self, hive: &Hive, object: &Object) -> Result<(), Corruption> {
+        let hive = &*self.hive_in_old_logs(hive, object);
         let path = object.path();
         let key = hive.key(&path).map(|key| KeyReader { key, path: &path });
         match object {
@@ -104,11 +105,10 @@ impl Config {
             Ok(u64::from(delay_ms) * u64::from(threshold))
         };
         let version = reader.version()?;
-        // Before level 3 these values are user data and may have any type.
+        // A value of another type may be left from a time when the name had no meaning, and counts as absent.
         let freeze_timeout_s =
             reader.dword("FreezeTimeout").ok().flatten().unwrap_or_else(|| default_number(table, "FreezeTimeout"));
-        let latency_ms = reader.dword(keys::WITNESS_LATENCY).ok().flatten().filter(|_| version >= Version::THIRD);
-        let witness_latency_ms = latency_ms.unwrap_or(0);
+        let witness_latency_ms = reader.dword(keys::WITNESS_LATENCY).ok().flatten().unwrap_or(0);
         let heartbeat_ms = reader.number(table, "SameSubnetDelay")?;
         let witness_lease_ms = lease_for_witness_ms(witness_latency_ms, heartbeat_ms);
         self.cluster = Arc::new(ClusterConfig {
@@ -147,14 +147,12 @@ impl Config {
             witness: witness.map(|resource| WitnessConfig { resource, place: witness_location_count }),
             witness_location_count,
             witness_latency_ms,
-            freeze_timeout_ms: if version >= Version::THIRD { u64::from(freeze_timeout_s) * 1_000 } else { 0 },
-            watchdog_timeout_s: reader.dword_with(Feature::WatchdogFencing, version, TIMEOUT_PROPERTY),
-            retry_backoff: version.supports(Feature::RetryBackoff)
-                && !matches!(reader.dword("RetryBackoff"), Ok(Some(0))),
+            freeze_timeout_ms: u64::from(freeze_timeout_s) * 1_000,
+            watchdog_timeout_s: reader.dword(TIMEOUT_PROPERTY).ok().flatten().unwrap_or(0),
+            retry_backoff: !matches!(reader.dword("RetryBackoff"), Ok(Some(0))),
             resiliency_default_period_s: reader.number(table, "ResiliencyDefaultPeriod")?,
             forced_quorum: reader.flag(table, keys::FIX_QUORUM)?,
-            in_maintenance: version >= Version::THIRD
-                && reader.key.value(keys::MAINTENANCE_MODE) == Some(&Value::Dword(1)),
+            in_maintenance: reader.is_on(keys::MAINTENANCE_MODE),
             destroyed: reader.dword(keys::DESTROYED)?.unwrap_or(0) != 0,
             access: reader.access_list()?.map(Arc::new),
         });
@@ -247,8 +245,8 @@ impl Config {
             resources,
             kind: self.read_kind(reader)?,
             checks: self.read_checks(reader),
-            stop_when_checks_fail: self.level_3_value(reader, STOP_WHEN_CHECKS_FAIL) == Some(&Value::Dword(1)),
-            takes_best_owner: self.is_on_from_level_4(reader, OWNER_SELECTION),
+            stop_when_checks_fail: reader.is_on(STOP_WHEN_CHECKS_FAIL),
+            takes_best_owner: reader.is_on(OWNER_SELECTION),
             failback_window: reader.failback_window()?,
             core: self.cluster.cluster_group == Some(id) || self.cluster.available_storage == Some(id),
             deleting: reader.dword(keys::DELETING)?.unwrap_or(0) != 0,
@@ -271,15 +269,6 @@ impl Config {
         };
         group.read_numeric_properties(reader)?;
         Ok(group)
-    }
-
-    /// Returns a value that has a meaning from functional level 3 on, and is user data below it.
-    pub(super) fn level_3_value<'a>(&self, reader: &KeyReader<'a>, name: &str) -> Option<&'a Value> {
-        reader.key.value(name).filter(|_| self.cluster.version >= Version::THIRD)
-    }
-
-    fn is_on_from_level_4(&self, reader: &KeyReader<'_>, name: &str) -> bool {
-        self.cluster.version >= Version::FOURTH && reader.key.value(name) == Some(&Value::Dword(1))
     }
 
     fn derive_resource(&mut self, id: ResourceId, reader: Option<KeyReader<'_>>) -> Result<(), Corruption> {
@@ -320,8 +309,7 @@ impl Config {
             is_alive_ms: own_interval("IsAlivePollInterval", of_type.is_alive_ms)?,
             in_maintenance: reader.dword(keys::MAINTENANCE_MODE)?.unwrap_or(0) != 0,
             core: reader.dword(keys::FLAGS)?.unwrap_or(0) & keys::FLAG_CORE != 0,
-            // Before level 3 this value is user data and may have any type.
-            start_failure_is_fatal: self.is_on_from_level_4(&reader, START_FAILURE_IS_FATAL),
+            start_failure_is_fatal: reader.is_on(START_FAILURE_IS_FATAL),
             freezable: reader.dword("Freezable").ok().flatten() != Some(0),
             // Placeholders, overwritten from the numeric properties below.
             persistent_online: None,
@@ -357,7 +345,6 @@ impl Config {
             possible_owners: reader.ids(keys::POSSIBLE_OWNERS)?,
             characteristics: reader.dword(keys::CHARACTERISTICS)?.unwrap_or(0)
                 | built_in.map_or(0, |known| known.characteristics),
-            // This has no effect at functional level 1, so it need not be gated on level 2.
             starts_elsewhere: resource_schema::implementation(name).is_some_and(|known| known.may_outlive_host()),
         };
         let previous = self.types.insert(fold(name), Arc::new(of_type));
@@ -490,6 +477,10 @@ impl KeyReader<'_> {
             return Ok(number);
         }
         Ok(default_number(kind, name))
+    }
+
+    fn is_on(&self, name: &str) -> bool {
+        self.key.value(name) == Some(&Value::Dword(1))
     }
 
     pub(super) fn flag(&self, kind: ObjectKind, name: &str) -> Result<bool, Corruption> {

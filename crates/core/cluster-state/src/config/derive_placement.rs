@@ -148,7 +148,7 @@ impl KeyReader<'_> {
         Ok(Needs { memory_mb, cpu_percent })
     }
 
-    /// Accepts a value of any type, which programs could store under this name below functional level 3.
+    /// Accepts a value of any type, which may be left from a time when the name had no meaning.
     pub(super) fn forbidden_nodes(&self) -> Vec<String> {
         self.key.value(keys::FORBIDDEN_NODES).map(|names| names.texts().to_vec()).unwrap_or_default()
     }

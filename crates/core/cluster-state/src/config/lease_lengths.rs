@@ -1,8 +1,8 @@
-//! Lease length between two nodes. From functional level 2 on it grows with their distance (subnet, site), because
+//! Lease length between two nodes. It grows with their distance (subnet, site), because
 //! messages may take longer (policies 15).
 
 use super::Config;
-use model::{NodeId, Version};
+use model::NodeId;
 
 /// Highest witness latency that leases allow for.
 pub const WITNESS_LATENCY_MS_MAX: u32 = 1_500;
@@ -35,7 +35,7 @@ impl Config {
     pub fn lease_between_ms(&self, one: NodeId, other: NodeId) -> u64 {
         let leases = &self.cluster.leases;
         let distance_ms = match () {
-            () if self.cluster.version < Version::SECOND || one == other => 0,
+            () if one == other => 0,
             () if self.are_in_different_sites(one, other) => leases.across_sites_ms,
             () if self.are_in_different_subnets(one, other) => leases.across_subnets_ms,
             () => 0,
@@ -46,7 +46,7 @@ impl Config {
     /// Returns the longest lease that any leader grants to any node.
     pub fn longest_lease_ms(&self) -> u64 {
         let LeasesByDistance { near_ms, across_subnets_ms, across_sites_ms } = self.cluster.leases;
-        if self.cluster.version < Version::SECOND || across_subnets_ms.max(across_sites_ms) <= near_ms {
+        if across_subnets_ms.max(across_sites_ms) <= near_ms {
             return near_ms;
         }
         let nodes: Vec<NodeId> = self.nodes.keys().copied().collect();

@@ -35,6 +35,7 @@ use std::sync::Arc;
 
 #[derive(Clone, PartialEq, Debug, Default)]
 pub struct Config {
+    pub(crate) old_logs: crate::old_logs::OldRules,
     pub cluster: Arc<ClusterConfig>,
     pub nodes: OrdMap<NodeId, Arc<NodeConfig>>,
     pub groups: OrdMap<GroupId, Arc<GroupConfig>>,
@@ -126,11 +127,10 @@ pub struct ClusterConfig {
     pub witness_location_count: u16,
     /// Latency of one witness request as measured by the leader; 0 if leases need not allow for it.
     pub witness_latency_ms: u32,
-    /// FreezeTimeout; 0 below functional level 3 (leases 27).
+    /// FreezeTimeout (leases 27).
     pub freeze_timeout_ms: u64,
     /// WatchdogTimeout; 0 if watchdog fencing is off.
     pub watchdog_timeout_s: u32,
-    /// RetryBackoff; false below functional level 4.
     pub retry_backoff: bool,
     pub resiliency_default_period_s: u32,
     /// FixQuorum: the cluster runs without a majority of its votes.

@@ -7,7 +7,7 @@ use model::{Value, fold};
 
 impl Config {
     pub(super) fn read_checks(&self, reader: &KeyReader<'_>) -> Vec<CheckReference> {
-        let listed = self.level_3_value(reader, GROUP_CHECKS).map_or(&[][..], Value::texts);
+        let listed = reader.key.value(GROUP_CHECKS).map_or(&[][..], Value::texts);
         listed.iter().filter_map(|text| CheckReference::parse(text)).collect()
     }
 

@@ -2,23 +2,19 @@
 
 use super::derive::{Corruption, KeyReader};
 use api::keys;
-use model::{Feature, Version, VersionRange};
+use model::level::SUPPORTED_VERSIONS;
+use model::{Version, VersionRange};
 
 impl KeyReader<'_> {
-    /// Reads a number whose default is 0. Without the feature, a value of that name is user data of any type.
-    pub(super) fn dword_with(&self, feature: Feature, version: Version, name: &str) -> u32 {
-        self.dword(name).ok().flatten().filter(|_| version.supports(feature)).unwrap_or(0)
-    }
-
-    /// Reads the cluster's version. A cluster formed before levels existed is at level 1.
+    /// Reads the cluster's version. The empty hive has that of this program.
     pub(super) fn version(&self) -> Result<Version, Corruption> {
         let part = |name: &str, default: u16| -> Result<u16, Corruption> {
             let number = self.dword(name)?.unwrap_or(default.into());
             u16::try_from(number).map_err(|_| self.corruption(&format!("has {number} in {name}")))
         };
         Ok(Version {
-            level: part(keys::FUNCTIONAL_LEVEL, Version::FIRST.level)?,
-            revision: part(keys::UPGRADE_VERSION, Version::FIRST.revision)?,
+            level: part(keys::FUNCTIONAL_LEVEL, SUPPORTED_VERSIONS.highest.level)?,
+            revision: part(keys::UPGRADE_VERSION, 0)?,
         })
     }
 

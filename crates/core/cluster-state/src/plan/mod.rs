@@ -122,7 +122,6 @@ impl Simulation {
     }
 
     fn request(&mut self, command: LogCommand) -> Result<Reply, Refusal> {
-        self.state.check_command_supported(&command)?;
         self.apply(command).unwrap_or(Ok(Reply::Done))
     }
 

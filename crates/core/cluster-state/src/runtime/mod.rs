@@ -216,7 +216,7 @@ pub struct NodeRuntime {
     pub host_reports: u64,
     /// The resources whose failing `terminate` keeps the node from joining (leases 34).
     pub unterminated: BTreeSet<ResourceId>,
-    /// Index of the entry that ended the node's last membership; 0 if that was below functional level 4.
+    /// Index of the entry that ended the node's last membership; 0 if that is unknown.
     pub removed_at_index: u64,
 }
 

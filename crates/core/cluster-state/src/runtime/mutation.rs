@@ -7,14 +7,12 @@ use crate::apply::Apply;
 use crate::runtime::nodes::checks::CheckResult;
 use crate::state::State;
 use imbl::OrdSet;
-use model::{ClusterTime, GroupId, NodeId, ResourceId, ResourceState, Version};
+use model::{ClusterTime, GroupId, NodeId, ResourceId, ResourceState};
 use std::sync::Arc;
 
 impl Apply<'_> {
-    pub(super) fn change_resource(&mut self, id: ResourceId, change: impl FnOnce(&mut ResourceRuntime)) {
+    pub(crate) fn change_resource(&mut self, id: ResourceId, change: impl FnOnce(&mut ResourceRuntime)) {
         let now = self.state.wall;
-        // Level 1 releases do not record durations.
-        let records_duration = self.state.config.cluster.version >= Version::SECOND;
         let slot = self.state.runtime.resources.get_mut(&id);
         let resource = Arc::make_mut(slot.unwrap_or_else(|| panic!("{id:?} has no runtime part")));
         let (state, pending, due) = (resource.state, resource.pending_until, resource.recovery.due());
@@ -22,7 +20,6 @@ impl Apply<'_> {
         let inputs_before = allocation_inputs(resource);
         let gate_due = resource.restart_gate_due();
         change(resource);
-        let gate_due_now = resource.restart_gate_due();
         if !resource.may_be_running {
             (resource.stop_failure, resource.needs_restart, resource.awaited_terminate_ms) = (None, false, 0);
             resource.is_unhealthy = false;
@@ -34,10 +31,10 @@ impl Apply<'_> {
             if state == ResourceState::Online {
                 resource.end_retries_if_stable(self.state.time);
             }
-            if records_duration {
-                resource.durations.record_transition(state, resource.state, self.state.time);
-            }
+            resource.durations.record_transition(state, resource.state, self.state.time);
         }
+        self.state.config.old_logs.restrict_resource(resource);
+        let gate_due_now = resource.restart_gate_due();
         let (pending_now, due_now) = (resource.pending_until, resource.recovery.due());
         let allocation_changed = allocation_inputs(resource) != inputs_before;
         self.move_timer(Timer::Pending(id), pending, pending_now);
@@ -66,6 +63,7 @@ impl Apply<'_> {
         let leftover_deadline = |group: &GroupRuntime| group.leftover_wait.and_then(|leftovers| leftovers.until);
         let (deadline_before, leave_at) = (leftover_deadline(group), group.leave_at);
         change(group);
+        self.state.config.old_logs.restrict_group(group);
         let leave_at_now = group.leave_at;
         let state_changed = group.state != state;
         if state_changed {
@@ -123,12 +121,13 @@ impl Apply<'_> {
         }
     }
 
-    pub(super) fn change_node(&mut self, id: NodeId, change: impl FnOnce(&mut NodeRuntime)) {
+    pub(crate) fn change_node(&mut self, id: NodeId, change: impl FnOnce(&mut NodeRuntime)) {
         let slot = self.state.runtime.nodes.get_mut(&id);
         let node = Arc::make_mut(slot.unwrap_or_else(|| panic!("node {id} has no runtime part")));
         let (state, active, due) = (node.state, node.incarnation.is_some(), node.quarantine.and_then(Quarantine::due));
         let resiliency_due = node.resiliency_due();
         change(node);
+        self.state.config.old_logs.restrict_node(node);
         let resiliency_due_now = node.resiliency_due();
         let (state_now, active_now) = (node.state, node.incarnation.is_some());
         let due_now = node.quarantine.and_then(Quarantine::due);

@@ -173,8 +173,7 @@ impl Apply<'_> {
         if !self.state.group(group).started {
             self.change_group(group, |group| group.started = true);
         }
-        let is_stored = self.state.supports(model::Feature::WatchdogFencing);
-        let awaited_terminate_ms = if is_stored { self.state.awaited_terminate_ms(id) } else { 0 };
+        let awaited_terminate_ms = self.state.awaited_terminate_ms(id);
         self.change_resource(id, |resource| {
             resource.state = ResourceState::OnlinePending;
             resource.awaited_terminate_ms = awaited_terminate_ms;

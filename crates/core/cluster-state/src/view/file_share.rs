@@ -2,7 +2,7 @@
 
 use super::network_names::set_address_providers;
 use crate::state::State;
-use model::{ResourceId, Value, Version, fold};
+use model::{ResourceId, Value, fold};
 use resource_schema::types::file_share::{FILE_SHARE_PROTOCOL, GROUP_SERVER, OPTIONS, is_nfs, needs_server_of_machine};
 use resource_schema::{ADDRESS_TYPES, FILE_SHARE, FILE_SHARE_ADDRESSES, FILE_SHARE_SERVER, NETWORK_NAME, NetworkNames};
 
@@ -48,8 +48,7 @@ impl State {
             Some(Value::Sz(options) | Value::ExpandSz(options)) => needs_server_of_machine(options),
             _ => false,
         };
-        self.version() >= Version::THIRD
-            && !self.siblings(share, &[FILE_SHARE]).any(|id| self.is_nfs_share(id) && needs_machine(id))
+        !self.siblings(share, &[FILE_SHARE]).any(|id| self.is_nfs_share(id) && needs_machine(id))
     }
 
     /// Returns the resources of these types in the same group.

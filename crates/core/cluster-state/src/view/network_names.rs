@@ -1,10 +1,10 @@
 //! Queries about Network Name resources: the host name that a resource sees, and the names and addresses that clients
-//! resolve. Requires functional level 2.
+//! resolve.
 
 use crate::state::State;
 use api::keys;
 use api::name_server::NameServer;
-use model::{ResourceId, ResourceState, Value, Version, fold};
+use model::{ResourceId, ResourceState, Value, fold};
 use resource_schema::{ADDRESS_PROVIDERS, NETWORK_NAME, NetworkNames, ResourceClass, aliases};
 
 /// A Network Name as clients should resolve it. The names and addresses are not validated.
@@ -19,9 +19,6 @@ impl State {
     /// Returns the names of the nearest Network Name that the resource depends on. With UseNetworkName, falls back to
     /// the first Network Name in its group.
     pub(crate) fn network_names_for(&self, resource: ResourceId) -> Option<NetworkNames> {
-        if self.version() < Version::SECOND {
-            return None;
-        }
         let near = self.providers_breadth_first(resource);
         let uses_network_name = self.explicit_private(resource, "UseNetworkName") == Some(&Value::Dword(1));
         let siblings = &self.config.group(self.config.resource(resource).group).resources;
@@ -84,7 +81,7 @@ impl State {
 
     /// Adds a Network Name's addresses to the properties that its resource host receives.
     pub(crate) fn add_address_providers(&self, resource: ResourceId, properties: &mut Vec<(String, Value)>) {
-        if self.version() < Version::SECOND || !self.is_network_name(resource) {
+        if !self.is_network_name(resource) {
             return;
         }
         set_address_providers(properties, &self.provider_addresses(resource));

@@ -40,8 +40,8 @@ impl State {
     pub(crate) fn properties_of(&self, object: &Object, scope: PropertyScope) -> Vec<PropertyView> {
         let key = self.hive.key(&object.properties_path(scope));
         let table: Vec<&'static Property> = match scope {
-            PropertyScope::Common => self.common_rows(object).collect(),
-            PropertyScope::Private => self.private_rows(object).collect(),
+            PropertyScope::Common => self.rows(object, PropertyScope::Common).collect(),
+            PropertyScope::Private => self.rows(object, PropertyScope::Private).collect(),
         };
         let mut listed: Vec<PropertyView> = table.iter().map(|row| self.property_of(object, scope, key, row)).collect();
         let is_listed = |name: &str| table.iter().any(|row| model::fold::equals(row.name, name));
@@ -100,7 +100,7 @@ impl State {
         let of_type = self.hive.key(&Object::ResourceType(config.type_name.clone()).parameters_path());
         let set = |name: &str| own.and_then(|key| key.value(name)).or_else(|| of_type.and_then(|key| key.value(name)));
         let mut resolved: Vec<(String, Value)> = Vec::new();
-        for row in self.private_rows(&object) {
+        for row in self.rows(&object, PropertyScope::Private) {
             let value = set(row.name).cloned().unwrap_or_else(|| property::default_value(row));
             resolved.push((row.name.into(), value));
         }

@@ -3,7 +3,7 @@
 
 use crate::config::topology::Outermost;
 use crate::state::State;
-use model::{FaultDomainId, NodeId, Version, VoterId};
+use model::{FaultDomainId, NodeId, VoterId};
 
 /// The leader asks often, so it does not count thousands of groups.
 const COUNTED_GROUPS_MAX: usize = 64;
@@ -35,8 +35,6 @@ pub struct Electorate {
     pub is_dynamic: bool,
     /// LowerQuorumPriorityNodeId: this node is the last to get a second vote.
     pub lowest_priority: Option<NodeId>,
-    /// Votes are assigned by policy. False at functional level 1, where every node votes.
-    pub assigns_votes: bool,
 }
 
 impl State {
@@ -48,11 +46,10 @@ impl State {
     }
 
     pub fn electorate(&self) -> Electorate {
-        let assigns_votes = self.version() >= Version::SECOND;
         let is_pair = self.staying_nodes().count() == 2;
         let nodes = self.config.nodes.values().map(|node| Elector {
             voter: VoterId { node: node.id, storage: node.storage },
-            may_vote: !assigns_votes || node.may_vote,
+            may_vote: node.may_vote,
             is_active: self.active_incarnation(node.id).is_some() && !self.is_about_to_stop(node.id),
             is_stopping: self.active_incarnation(node.id).is_some() && self.is_about_to_stop(node.id),
             groups: if is_pair { self.count_served_groups(node.id) } else { 0 },
@@ -62,9 +59,8 @@ impl State {
         Electorate {
             nodes: nodes.collect(),
             witness,
-            is_dynamic: assigns_votes && self.config.cluster.dynamic_quorum,
+            is_dynamic: self.config.cluster.dynamic_quorum,
             lowest_priority: self.config.cluster.lower_quorum_priority_node,
-            assigns_votes,
         }
     }
 }

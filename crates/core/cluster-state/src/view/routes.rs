@@ -1,11 +1,10 @@
-//! Computes the routes between nodes: one for each shared network that allows cluster traffic. Requires functional
-//! level 2; level 1 uses only a node's primary address, the one with which it was added.
+//! Computes the routes between nodes: one for each shared network that allows cluster traffic.
 
 use crate::config::{NetInterfaceConfig, NetworkConfig};
 use crate::state::State;
 use api::keys::Object;
 use core::net::{IpAddr, SocketAddr};
-use model::{NetInterfaceId, NetworkId, NodeId, Value, Version};
+use model::{NetInterfaceId, NetworkId, NodeId, Value};
 use std::collections::{BTreeMap, BTreeSet};
 
 /// A route to another node.
@@ -71,7 +70,7 @@ impl State {
     /// only.
     fn has_several_routes(&self, from: NodeId, to: NodeId, primary: &PrimaryAddresses) -> bool {
         let is_outside = |node| primary.get(&node).is_some_and(|address| !address.ip().is_loopback());
-        from != to && self.config.cluster.version >= Version::SECOND && is_outside(from) && is_outside(to)
+        from != to && is_outside(from) && is_outside(to)
     }
 
     fn network_with(&self, address: IpAddr) -> Option<NetworkId> {

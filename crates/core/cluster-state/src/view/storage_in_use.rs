@@ -1,7 +1,7 @@
 //! Starts disks and virtual machines with the storage that they have last used.
 
 use crate::state::State;
-use model::{Feature, ResourceId, Value};
+use model::{ResourceId, Value};
 use resource_schema::storage_in_use::{DISK, STORAGE_IN_USE, is_for, values};
 use resource_schema::types::physical_disk::{ADDITIONAL_DISKS, LUKS_PASSPHRASE, VOLUME_GROUP_DISKS};
 use resource_schema::types::virtual_machine::IMAGE;
@@ -14,8 +14,7 @@ impl State {
 
     /// Returns a property in which the owner describes the storage of a resource.
     pub fn recorded_list(&self, resource: ResourceId, name: &str) -> &[String] {
-        let record = self.explicit_private(resource, name);
-        record.filter(|_| self.supports(Feature::StorageInUse)).map_or(&[], Value::texts)
+        self.explicit_private(resource, name).map_or(&[], Value::texts)
     }
 
     /// Returns the disk that has taken the place of the one in this property, if any has.

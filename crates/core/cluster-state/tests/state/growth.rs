@@ -2,14 +2,12 @@
 
 use cluster_state::State;
 use cluster_state::command::{
-    Command, Entry, Form, GroupCommand, LogCommand, PropertyChange, PropertyScope, RegistryCommand, ReportAges,
-    ReportStatus, Reports, ResourceCommand, ResourceReport,
+    Command, Entry, GroupCommand, LogCommand, PropertyChange, PropertyScope, RegistryCommand, ReportAges, ReportStatus,
+    Reports, ResourceCommand, ResourceReport,
 };
 use cluster_state::dedup::DedupLimits;
 use cluster_state::outcome::Demand;
-use model::{
-    ClusterTime, GroupId, Guid, Incarnation, NodeId, RequestId, ResourceId, ResourceState, Value, Version, WallTime,
-};
+use model::{ClusterTime, GroupId, Guid, Incarnation, NodeId, RequestId, ResourceId, ResourceState, Value, WallTime};
 use state_fixture::{form, join};
 
 const GROUPS: u64 = 4;
@@ -20,10 +18,10 @@ struct Cluster {
 
 impl Cluster {
     /// Creates three nodes that are up, and groups that are online.
-    fn new(version: Version) -> Cluster {
+    fn new() -> Cluster {
         let mut cluster = Cluster { state: State::empty() };
         cluster.state.set_dedup_limits(DedupLimits { full_replies: 100, outcomes_per_period: 100 });
-        cluster.apply(LogCommand::Form(Form { version, ..form(3) }));
+        cluster.apply(LogCommand::Form(form(3)));
         (1..=3).for_each(|node| cluster.apply(join(node)));
         for number in 0..GROUPS {
             let (id, name, owner) = (GroupId(guid(10 + number)), format!("g{number}"), NodeId(1));
@@ -128,14 +126,12 @@ fn guid(number: u64) -> Guid {
 
 #[test]
 fn state_size_is_bounded_under_mixed_commands() {
-    for version in [Version::FIRST, Version::SECOND] {
-        let mut cluster = Cluster::new(version);
-        cluster.apply(Command::Registry(RegistryCommand::CreateKey { path: "App".into() }));
-        // Enough commands that the oldest events and replies have been dropped.
-        (0..4_000).for_each(|number| cluster.apply_mixed(number));
-        let before = cluster.size();
-        (4_000..8_000).for_each(|number| cluster.apply_mixed(number));
-        let after = cluster.size();
-        assert!(after < before + before / 50, "at level {version} the state grew from {before} to {after} characters");
-    }
+    let mut cluster = Cluster::new();
+    cluster.apply(Command::Registry(RegistryCommand::CreateKey { path: "App".into() }));
+    // Enough commands that the oldest events and replies have been dropped.
+    (0..4_000).for_each(|number| cluster.apply_mixed(number));
+    let before = cluster.size();
+    (4_000..8_000).for_each(|number| cluster.apply_mixed(number));
+    let after = cluster.size();
+    assert!(after < before + before / 50, "the state grew from {before} to {after} characters");
 }

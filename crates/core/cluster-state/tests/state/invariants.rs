@@ -5,7 +5,7 @@ use cluster_state::command::{Entry, LogCommand, MemberCommand};
 use cluster_state::config::{GroupConfig, GroupKind};
 use cluster_state::outcome::{Assignment, Demand, Outcome};
 use cluster_state::runtime::{MoveCause, Provider, ProviderWait, Quarantine, Readiness, StartStage};
-use model::{GroupId, GroupState, NodeId, ResourceId, ResourceState, Version};
+use model::{GroupId, GroupState, NodeId, ResourceId, ResourceState};
 use std::collections::{BTreeMap, BTreeSet};
 
 type Assignments = BTreeMap<ResourceId, (NodeId, Assignment)>;
@@ -181,7 +181,6 @@ fn residue_matches_resource_state(after: &State) {
 
 /// Policies 2.19: terminating a failed resource waits for its dependents and for nothing else.
 fn failed_resources_stop_after_dependents(before: &State, after: &State) {
-    let at_once = after.version() < Version::SECOND;
     for resource in after.config().resources.values() {
         let Some(runtime) = after.resource_runtime(resource.id) else { continue };
         if runtime.state != ResourceState::Failed || !runtime.may_be_running {
@@ -199,11 +198,7 @@ fn failed_resources_stop_after_dependents(before: &State, after: &State) {
         let under = left()
             .filter(|other| !(had_begun && is_stopping(other.id)))
             .find(|other| other.dependencies.sets().iter().any(|set| set[..] == [resource.id]));
-        assert!(
-            at_once || !runtime.terminating || under.is_none(),
-            "\"{}\" is terminated under {under:?}",
-            resource.name
-        );
+        assert!(!runtime.terminating || under.is_none(), "\"{}\" is terminated under {under:?}", resource.name);
         let waits = left().any(|other| other.dependencies.providers().any(|provider| *provider == resource.id));
         assert!(runtime.terminating || waits, "\"{}\" is not terminated, and waits for nothing", resource.name);
     }
@@ -421,11 +416,7 @@ fn events_are_in_the_catalogue(before: &State, after: &State) {
 }
 
 fn refusals_leave_resources_unchanged(before: &Assignments, after: &Assignments, outcome: &Outcome, state: &State) {
-    // Level 1 stores the request to take a failed resource offline before it refuses it, and has to keep doing so.
-    let is_stored = |code| code == model::Win32Code::ERROR_RESOURCE_FAILED && state.version() == model::Version::FIRST;
-    if let Some(Err(refusal)) = &outcome.reply
-        && !is_stored(refusal.code)
-    {
+    if let Some(Err(refusal)) = &outcome.reply {
         let last_event =
             || state.events_after(state.last_event().saturating_sub(1), 1).pop().map(|it| it.text.to_string());
         assert_eq!(before, after, "the refusal {:?} changed what runs: {:?}", refusal.message, last_event());

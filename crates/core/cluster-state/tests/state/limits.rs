@@ -338,9 +338,9 @@ fn program_runs_only_at_supported_levels() {
     let version = |level, revision| Version { level, revision };
     let range = |lowest, highest| VersionRange { lowest, highest };
     let cluster = Cluster::new();
-    assert_eq!(cluster.state.check_runnable(range(version(1, 0), version(4, 0))), Ok(()));
-    let later = cluster.state.check_runnable(range(version(5, 0), version(6, 1))).unwrap_err().to_string();
-    assert!(later.contains("functional level 4") && later.contains("levels 5 to 6.1"), "{later}");
+    assert_eq!(cluster.state.check_runnable(range(version(4, 0), version(5, 0))), Ok(()));
+    let later = cluster.state.check_runnable(range(version(6, 0), version(7, 1))).unwrap_err().to_string();
+    assert!(later.contains("functional level 5") && later.contains("levels 6 to 7.1"), "{later}");
     let mut image = cluster.state.to_image();
     image.hive.set_value("", "ClusterFunctionalLevel", Value::Dword(9), WallTime(0)).map(drop).unwrap();
     let raised = State::from_image(image).unwrap();

@@ -12,6 +12,7 @@ use cluster_state::State;
 use cluster_state::command::{Command, Entry, LogCommand};
 use consensus::Consensus;
 use consensus::io::LogEntry;
+use model::Feature;
 use std::collections::VecDeque;
 
 /// Limits the work that is repeated when an entry fails, or when only part of a batch is committed.
@@ -62,6 +63,10 @@ impl Speculation {
             batch.execute(entry.command())?;
             self.pending.push_back(batch);
         }
+        // Nothing may be added to the log of a level that this program only reads.
+        if self.latest(applied).needs_migration() && !matches!(entry.command, LogCommand::Migrate(_)) {
+            return Err(ProposeError::NotLeader);
+        }
         let (command, is_open) = (store_proto::encode_entry(entry), can_be_batched(&entry.command));
         let has_room = |batch: &Batch| batch.open.as_ref().is_some_and(|it| it.len() < BATCH_ENTRIES_MAX);
         let joins = is_open && consensus.has_unsent_proposals() && self.pending.back().is_some_and(has_room);
@@ -69,7 +74,7 @@ impl Speculation {
         let mut batch = last.unwrap_or_else(|| self.new_batch(applied, is_open));
         let result = batch
             .execute(Some(&command))
-            .and_then(|()| consensus.propose(command.clone()).map_err(|_| ProposeError::NotLeader));
+            .and_then(|()| consensus.propose(batch.with_last_result(&command)).map_err(|_| ProposeError::NotLeader));
         match result {
             Ok(()) => {
                 batch.open.iter_mut().for_each(|commands| commands.push(command.clone()));
@@ -122,6 +127,14 @@ impl Speculation {
 }
 
 impl Batch {
+    /// Returns the command that was executed last, as the log stores it.
+    fn with_last_result(&self, command: &Bytes) -> Bytes {
+        match self.results.back().and_then(|applied| applied.outcome.code()) {
+            Some(code) if self.state.supports(Feature::StoredResults) => store_proto::with_result(command, code),
+            _ => command.clone(),
+        }
+    }
+
     fn execute(&mut self, command: Option<&Bytes>) -> Result<(), ProposeError> {
         let index = self.state.index() + 1;
         self.results.push_back(apply_entry(&mut self.state, index, command).map_err(|error| match error {

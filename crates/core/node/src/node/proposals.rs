@@ -8,10 +8,10 @@ use crate::internal_error::{InternalError, Operation};
 use crate::leader::cluster_clock;
 use crate::leader::speculation::ProposeError;
 use crate::quorum::dynamic_quorum::VoterStep;
-use cluster_state::command::{ClusterCommand, Command, Entry, LogCommand, MemberCommand, NodeCommand, Rejoin, Reports};
+use cluster_state::command::{ClusterCommand, Command, Entry, LogCommand, MemberCommand, Rejoin, Reports};
 #[cfg(feature = "fault-injection")]
 use consensus::InjectedWitnessFault;
-use model::{Request, Version};
+use model::Request;
 
 /// Interval for repeating a join that has not been applied yet.
 const JOIN_RETRY_MS: u64 = 250;
@@ -22,9 +22,7 @@ const TICK_RETRY_MS: u64 = 500;
 impl Node {
     pub(super) fn new_entry(&self, now: Now, request: Option<Request>, command: LogCommand) -> Entry {
         let time = self.clock.now(self.state.time(), now.boot);
-        // Programs of functional level 1 do not know the age and the requester of a request.
-        let has_request_details = self.state.version() >= Version::SECOND;
-        let details = request.as_ref().filter(|_| has_request_details);
+        let details = request.as_ref();
         let request_age_ms = details.map_or(0, |request| request.age_ms);
         let requester = details.and_then(|request| request.requester.clone());
         let (request, reason) = request.map_or((None, None), |request| (Some(request.id), request.reason));
@@ -69,22 +67,23 @@ impl Node {
         }
     }
 
-    /// Returns whether this node may expect a lease after its join (leases 10). Programs below functional level 3 answer
-    /// no probes.
+    /// Returns whether this node may expect a lease after its join (leases 10).
     pub fn can_get_lease(&self) -> bool {
-        self.has_probe_answer || self.is_leader() || self.state.version() < Version::THIRD
+        self.has_probe_answer || self.is_leader()
     }
 
     /// Queues the node's own proposals: forming the cluster, joining, ticks and changes of voters.
     pub(super) fn drive(&mut self, now: Now) {
+        if self.state.needs_migration() {
+            return self.drive_migration(now.boot);
+        }
         if self.is_leader() && self.status.own_term_committed {
             self.drive_leader(now);
         }
         self.drive_hand_over(now);
         self.report_pause(now.boot);
         let active = self.state.active_incarnation(self.me.node);
-        let is_kept_out = self.state.is_kept_out_by_quarantine(self.me.node)
-            || injected!(self.faults.keep_quarantine) && self.state.quarantine_of(self.me.node).is_some();
+        let is_kept_out = injected!(self.faults.keep_quarantine) && self.state.quarantine_of(self.me.node).is_some();
         let is_blocked = is_kept_out || self.is_catching_up() || !self.can_get_lease();
         let may_join =
             self.state.is_formed() && active.is_none() && !is_blocked && !self.was_member && self.ended.is_none();
@@ -100,7 +99,7 @@ impl Node {
                 pid: self.pid,
                 versions: self.versions,
                 ignore_persistent_state: self.ignore_persistent_state,
-                lost_lease: self.lost_lease && self.state.version() >= Version::THIRD,
+                lost_lease: self.lost_lease,
             }));
         }
     }
@@ -134,11 +133,6 @@ impl Node {
         if self.comparison_timer.is_due(now.boot, &self.state) {
             self.proposals.push(LogCommand::Member(MemberCommand::Compare));
         }
-        if self.is_quarantined_survivor() && !injected!(self.faults.keep_quarantine) && now.boot >= self.join_retry_at {
-            self.join_retry_at = now.boot.plus_ms(JOIN_RETRY_MS);
-            let clear = NodeCommand::ClearQuarantine { node: self.me.node.to_string() };
-            self.proposals.push(Command::Node(clear).into());
-        }
         self.report_witness_latency(now);
         let is_steady = |node| self.lag.is_steady(node);
         match self.votes.plan(now.boot, self.me, &self.state, &self.status, &is_steady) {
@@ -154,8 +148,7 @@ impl Node {
         let witness = self.status.voters.voters.iter().copied().find(|voter| voter.witness_place().is_some());
         let stored_ms = self.state.config().cluster.witness_latency_ms;
         let ms = self.witness_latency.desired_ms(witness, stored_ms);
-        let is_reported = self.state.version() >= Version::THIRD
-            && !injected!(self.faults.witness == InjectedWitnessFault::LatencyIgnored);
+        let is_reported = !injected!(self.faults.witness == InjectedWitnessFault::LatencyIgnored);
         if ms != stored_ms && is_reported && now.boot >= self.latency_retry_at {
             self.latency_retry_at = now.boot.plus_ms(TICK_RETRY_MS);
             self.proposals.push(MemberCommand::WitnessLatency { ms }.into());

@@ -89,7 +89,7 @@ fn choose_voters(me: VoterId, nodes: &Electorate, voters: &[VoterId]) -> Vec<Vot
     if nodes.is_dynamic {
         candidates = dynamic_candidates(me, candidates, voters);
     }
-    if !nodes.assigns_votes || candidates.len() <= VOTERS_MAX {
+    if candidates.len() <= VOTERS_MAX {
         return candidates.iter().map(|elector| elector.voter).collect();
     }
     let mut chosen: Vec<&Elector> = Vec::new();
@@ -156,7 +156,7 @@ fn plan_voters(
     let missing = || targets.iter().filter(|voter| !voters.contains(voter));
     let may_vote = |voter: &&VoterId| is_ready(voter) || is_up(voter) && is_steady(voter.node);
     // Allow one voter above the maximum: the replacement gets its vote before the other node loses its own.
-    if let Some(ready) = missing().find(may_vote).filter(|_| voters.len() <= VOTERS_MAX || !nodes.assigns_votes) {
+    if let Some(ready) = missing().find(may_vote).filter(|_| voters.len() <= VOTERS_MAX) {
         // With a full set of voters, move a vote only once the targets are stable.
         let waits = voters.len() == VOTERS_MAX && !is_settled;
         let change = promotion(*ready, status, voters.iter().filter(|voter| is_up(voter)).count());

@@ -42,7 +42,7 @@ pub fn replay_onto(mut state: State, entries: &[LogEntry]) -> Result<Replayed, N
             }
             Err(error) => return Err(error),
         }
-        state.check_runnable(SUPPORTED_VERSIONS).map_err(NodeError::UnsupportedLevel)?;
+        state.check_readable(SUPPORTED_VERSIONS).map_err(NodeError::UnsupportedLevel)?;
     }
     Ok(Replayed { state, skipped })
 }

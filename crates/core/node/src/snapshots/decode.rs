@@ -14,6 +14,6 @@ pub fn check_snapshot(snapshot: &Snapshot) -> Result<(), NodeError> {
 pub(crate) fn decode_state(snapshot: &Snapshot, versions: VersionRange) -> Result<State, NodeError> {
     let image = store_proto::snapshot::decode_snapshot(&snapshot.data).map_err(NodeError::UnreadableSnapshot)?;
     let state = State::from_image(image).map_err(NodeError::CorruptSnapshot)?;
-    state.check_runnable(versions).map_err(NodeError::UnsupportedLevel)?;
+    state.check_readable(versions).map_err(NodeError::UnsupportedLevel)?;
     Ok(state)
 }

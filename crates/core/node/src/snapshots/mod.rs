@@ -22,6 +22,8 @@ pub(crate) struct SnapshotSchedule {
     trailing_entries: u64,
     in_progress: bool,
     follower_needs_one: bool,
+    /// Index of the latest entry that has changed the functional level.
+    level_changed_at: u64,
     last_index: u64,
     last_bytes: u64,
     bytes_since: u64,
@@ -35,6 +37,7 @@ impl Default for SnapshotSchedule {
             trailing_entries: TRAILING_ENTRIES,
             in_progress: false,
             follower_needs_one: false,
+            level_changed_at: 0,
             last_index: 0,
             last_bytes: 0,
             bytes_since: 0,
@@ -60,6 +63,11 @@ impl SnapshotSchedule {
         self.bytes_since += bytes as u64;
     }
 
+    /// Makes a snapshot due that replaces all entries of the old level, so that no node has to read them again.
+    pub(crate) fn record_level_change(&mut self, index: u64) {
+        self.level_changed_at = index;
+    }
+
     pub(crate) fn request_for_follower(&mut self) {
         self.follower_needs_one = true;
     }
@@ -68,7 +76,7 @@ impl SnapshotSchedule {
         let entries = applied.saturating_sub(self.last_index);
         let grown = entries >= self.interval_entries || self.bytes_since >= INTERVAL_BYTES;
         let due = grown && self.bytes_since >= self.last_bytes / MIN_GROWTH_DIVISOR;
-        !self.in_progress && applied > 0 && (due || self.follower_needs_one)
+        !self.in_progress && applied > 0 && (due || self.follower_needs_one || self.last_index < self.level_changed_at)
     }
 
     /// Returns true if a snapshot is due, and marks it as in progress.
@@ -96,7 +104,7 @@ impl SnapshotSchedule {
         self.follower_needs_one = false;
         self.last_index = index;
         self.last_bytes = bytes;
-        index.saturating_sub(self.trailing_entries)
+        index.saturating_sub(self.trailing_entries).max(self.level_changed_at.min(index))
     }
 }
 
@@ -118,6 +126,18 @@ mod tests {
         assert!(snapshots.start(50), "the next one is counted from the older one: early, never too late");
         assert_eq!(snapshots.finish(50, 0), 47);
         assert!(!snapshots.start(40), "never a negative distance");
+    }
+
+    #[test]
+    fn level_change_is_followed_by_a_snapshot_without_older_entries() {
+        let mut snapshots = SnapshotSchedule::default();
+        snapshots.set_interval(10, 100);
+        assert!(snapshots.start(10));
+        snapshots.record_level_change(12);
+        assert_eq!(snapshots.finish(10, 0), 10);
+        assert!(snapshots.start(15), "the first one is from before the change");
+        assert_eq!(snapshots.finish(15, 0), 12);
+        assert!(!snapshots.start(16));
     }
 
     #[test]

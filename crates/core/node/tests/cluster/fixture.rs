@@ -3,14 +3,14 @@
 use bytes::Bytes;
 use cluster_state::command::{Form, NewNode};
 use consensus::io::{LogEntry, Persist, Stored};
-use model::{GroupId, Guid, Incarnation, NodeId, ResourceId, VoterId};
-use node::{ClientResponse, Config, Effects, HostEvent, Input, Node, Now, StopEffects, timing};
+use model::{GroupId, Guid, Incarnation, NodeId, ResourceId, Version, VoterId};
+use node::{ClientResponse, Config, Effects, EndCause, HostEvent, Input, Node, Now, StopEffects, timing};
 
 fn new_node(number: u32) -> NewNode {
     NewNode { id: NodeId(number), name: format!("n{number}"), storage: 1, address: format!("10.0.0.{number}:7400") }
 }
 
-fn node(number: u32) -> Node {
+fn node(number: u32, version: Version) -> Node {
     let me = VoterId { node: NodeId(number), storage: 1 };
     let form = Form {
         cluster_name: "three".into(),
@@ -19,7 +19,7 @@ fn node(number: u32) -> Node {
         cluster_group: GroupId(Guid([2; 16])),
         available_storage: GroupId(Guid([3; 16])),
         cluster_name_resource: ResourceId(Guid([4; 16])),
-        version: model::level::SUPPORTED_VERSIONS.highest,
+        version,
     };
     let config = Config {
         me,
@@ -55,11 +55,18 @@ pub(crate) struct Fixture {
     pub(crate) has_ended: bool,
     /// What the leader has written.
     pub(crate) log: Vec<LogEntry>,
+    /// The snapshots that each node has begun, by their functional level.
+    pub(crate) snapshots: Vec<(usize, u16)>,
+    pub(crate) ended: [Option<EndCause>; 3],
 }
 
 impl Fixture {
     pub(crate) fn new() -> Fixture {
-        let nodes = (1..=3).map(node).collect();
+        Fixture::formed_at(model::level::SUPPORTED_VERSIONS.highest)
+    }
+
+    pub(crate) fn formed_at(version: Version) -> Fixture {
+        let nodes = (1..=3).map(|number| node(number, version)).collect();
         Fixture {
             now: Now::default(),
             nodes,
@@ -72,6 +79,8 @@ impl Fixture {
             stops: Vec::new(),
             has_ended: false,
             log: Vec::new(),
+            snapshots: Vec::new(),
+            ended: [None; 3],
         }
     }
 
@@ -90,6 +99,8 @@ impl Fixture {
 
     fn execute(&mut self, at: usize, effects: Effects) {
         let now = self.now;
+        self.ended[at] = effects.ended;
+        self.snapshots.extend(effects.snapshot.map(|task| (at, task.state.version().level)));
         self.responses.extend(effects.responses.into_iter().map(|(_, response)| response));
         for message in effects.send {
             let to = VoterId::from_u64(message.to).node.0 as usize - 1;

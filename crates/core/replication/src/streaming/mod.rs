@@ -92,7 +92,7 @@ impl Record {
                 (replica.attempt, replica.report, replica.is_readable) = (copy.attempt, Report::default(), false);
             }
         }
-        if facts.has_details {
+        if facts.tracks_abandoned_timelines {
             self.set_aside_unknown_timelines();
         }
         match (&mut self.primary, facts.wanted_on) {
@@ -110,7 +110,7 @@ impl Record {
         let is_gone = facts.copies.get(&node).is_none_or(|copy| copy.attempt != replica.attempt);
         if is_gone || replica.report.status == (Status::Demoted { term: self.term }) {
             (self.primary, self.term) = (None, self.term + 1);
-            if facts.has_details && !is_confirmed {
+            if facts.tracks_abandoned_timelines && !is_confirmed {
                 self.abandoned_timelines.push(self.timeline);
                 self.abandoned_timelines
                     .drain(..self.abandoned_timelines.len().saturating_sub(ABANDONED_TIMELINES_MAX));

@@ -20,7 +20,7 @@ pub struct Report {
     pub details: Details,
 }
 
-/// The part of a report that is dropped below functional level 4.
+/// What a report says beside the status of its replica.
 #[derive(Clone, PartialEq, Eq, Default, Debug, Serialize, Deserialize)]
 #[serde(default)]
 pub struct Details {

@@ -3,7 +3,6 @@
 
 use super::name::AgentName;
 use crate::leftover::{Leftover, ResourceSettings};
-use model::Version;
 
 /// Agents that mount or export a disk, or add an address to an interface. This applies under any provider, since
 /// another provider usually ships a modified copy.
@@ -66,20 +65,16 @@ pub(super) fn leftover(resource: &ResourceSettings<'_>) -> Leftover {
         return declared;
     }
     let Ok(AgentName { provider, name }) = AgentName::parse(resource.type_name) else { return Leftover::Service };
-    let has_classes = resource.has_level(Version::THIRD);
-    if has_classes && provider == "heartbeat" && is_listed(FORKING, &name) {
+    if provider == "heartbeat" && is_listed(FORKING, &name) {
         return Leftover::Nothing;
     }
-    if resource.has_level(Version::FOURTH) && provider == "heartbeat" && is_listed(LOCAL_SETTINGS, &name) {
+    if provider == "heartbeat" && is_listed(LOCAL_SETTINGS, &name) {
         return Leftover::Fenced;
     }
-    let is_exclusive = match has_classes {
-        true => is_listed(EXCLUSIVE, &name),
-        false => provider == "heartbeat" && is_listed("Filesystem ZFS exportfs", &name),
-    };
+    let is_exclusive = is_listed(EXCLUSIVE, &name);
     let file_system = resource.text("fstype");
     // A Lustre server mounts its disk with the same type that a client uses to mount `server:/name`.
-    let is_lustre_target = has_classes && file_system == "lustre" && !resource.text("device").contains(":/");
+    let is_lustre_target = file_system == "lustre" && !resource.text("device").contains(":/");
     let is_shared = name == "Filesystem" && is_listed(SHARED_FILE_SYSTEMS, file_system) && !is_lustre_target;
     if is_exclusive && !is_shared { Leftover::Exclusive } else { Leftover::Service }
 }

@@ -29,7 +29,7 @@ pub static TYPE: BuiltInType = BuiltInType {
         LEFTOVER_PROPERTY,
         dword(MONITOR_DEPTH, 0, Range::Any, "depth of the agent's `monitor` action for the thorough check; 0 uses the basic check"),
         dword(MONITOR_TIMEOUT, MONITOR_TIMEOUT_MS as u64, Range::Any, "timeout for the agent's `monitor` action").unit("ms"),
-        dword(PROMOTED_MAX, 0, Range::Within(0, 1), "1 if the resource runs as copies, of which a Primary Role promotes one").since(3),
+        dword(PROMOTED_MAX, 0, Range::Within(0, 1), "1 if the resource runs as copies, of which a Primary Role promotes one"),
         text(RELOAD_ACTION, "the agent's action that applies changed parameters to an online resource"),
         list(RELOADABLE, "the parameters that this action can apply; any other change needs a restart"),
         dword(

@@ -14,7 +14,6 @@ pub const TYPE: BuiltInType = BuiltInType {
         text("Provider", "S3 for S3-compatible storage; otherwise Azure Blob Storage"),
         text("Region", "region of the bucket; if empty, us-east-1"),
     ],
-    level: 2,
     characteristics: CAN_BE_QUORUM,
     ..BuiltInType::new(CLOUD_WITNESS, "cloud-witness", LeftoverRule::Always(Leftover::Nothing))
 };

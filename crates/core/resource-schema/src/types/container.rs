@@ -10,7 +10,7 @@ pub const TYPE: BuiltInType = BuiltInType {
     private: &[
         text("Command", "the command and its arguments; if empty, the image's default"),
         text("Engine", "podman or docker; if empty, the first of these that is installed on the node"),
-        super::generic_application::ENVIRONMENT.since(3),
+        super::generic_application::ENVIRONMENT,
         HEALTH_CHECK,
         HEALTH_CHECK_TIMEOUT,
         text("Image", "the image: docker.io/library/nginx:1.27").required(),
@@ -18,7 +18,6 @@ pub const TYPE: BuiltInType = BuiltInType {
         STARTUP_TIME,
         dword(TERMINATE_DELAY, 10_000, Range::Any, "how long it may take to stop before it is killed").unit("ms"),
     ],
-    level: 2,
     can_be_copied: true,
     ..BuiltInType::new("Container", "container", LeftoverRule::Always(Leftover::Nothing))
 };

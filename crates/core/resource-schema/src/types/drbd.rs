@@ -13,7 +13,6 @@ pub const TYPE: BuiltInType = BuiltInType {
         MOUNT_OPTIONS,
         list(MOUNT_POINTS, "where its file system is mounted: /srv/data"),
     ],
-    level: 2,
     class: ResourceClass::Storage,
     is_alive_poll_interval_ms: 10_000,
     ..BuiltInType::new(DRBD, "drbd-disk", LeftoverRule::Always(Leftover::Exclusive))

@@ -32,7 +32,6 @@ pub const TYPE: BuiltInType = BuiltInType {
             "SMB: directory for the server's databases, such as one on the group's disk; if empty, a local directory on the node",
         ),
     ],
-    level: 2,
     ..BuiltInType::new(FILE_SHARE, "file-share", LeftoverRule::Depends(leftover))
 };
 

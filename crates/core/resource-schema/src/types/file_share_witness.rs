@@ -11,7 +11,6 @@ pub const TYPE: BuiltInType = BuiltInType {
         dword("ImpersonateCNO", 1, SWITCH, "no effect; kept for old clients").read_only(),
         text(SHARE_PATH, "the directory, with the same path on every node").required(),
     ],
-    level: 2,
     characteristics: CAN_BE_QUORUM,
     ..BuiltInType::new(FILE_SHARE_WITNESS, "file-share-witness", LeftoverRule::Always(Leftover::Nothing))
 };

@@ -20,7 +20,7 @@ pub const TYPE: BuiltInType = BuiltInType {
         MEMORY_LIMIT,
         SHELL,
         STARTUP_TIME,
-        text(STOP_SIGNAL, "the signal that asks the program to stop: SIGINT, SIGQUIT ...; if empty, SIGTERM").since(2),
+        text(STOP_SIGNAL, "the signal that asks the program to stop: SIGINT, SIGQUIT ...; if empty, SIGTERM"),
         dword("UseNetworkName", 0, SWITCH, "the program sees the network name of its group as its host name"),
         USER,
     ],
@@ -48,25 +48,20 @@ pub const CPU_LIMIT: Property = dword(
     Range::Any,
     "the CPU time that its processes may use together: 100 for one core, 0 for no limit",
 )
-.unit("%")
-.since(3);
+.unit("%");
 pub const MEMORY_LIMIT: Property = dword(
     "MemoryLimit",
     0,
     Range::Any,
     "the memory that its processes may use together before one is killed; 0 for no limit",
 )
-.unit("MB")
-.since(3);
-pub const GROUP: Property =
-    text("Group", "the group that the program runs as; if empty, the primary group of User").since(2);
+.unit("MB");
+pub const GROUP: Property = text("Group", "the group that the program runs as; if empty, the primary group of User");
 pub const LIMITS: Property =
-    list("Limits", "resource limits of the program: nofile=65536, core=unlimited, memlock=1G:2G").since(2);
+    list("Limits", "resource limits of the program: nofile=65536, core=unlimited, memlock=1G:2G");
 pub const SHELL: Property =
-    text("Shell", "the shell that runs CommandLine, such as /bin/sh; if empty, the program runs without a shell")
-        .since(2);
+    text("Shell", "the shell that runs CommandLine, such as /bin/sh; if empty, the program runs without a shell");
 pub const USER: Property = text(
     "User",
     "the user that the program runs as, with that user's groups and HOME; if empty, the user of the cluster service, usually root",
-)
-.since(2);
+);

@@ -3,7 +3,6 @@
 use crate::NameError;
 use crate::built_in::BuiltInType;
 use crate::leftover::{LEFTOVER, Leftover, LeftoverRule, ResourceSettings};
-use model::Version;
 use model::property::Range;
 use model::property::row::{SWITCH, dword, text};
 use model::release::{TERMINATE_TIMEOUT, TERMINATE_TIMEOUT_MS};
@@ -15,24 +14,21 @@ pub const TYPE: BuiltInType = BuiltInType {
         dword("UseNetworkName", 0, SWITCH, "the service sees the network name of its group as its host name"),
     ],
     optional: &[
-        text(LEFTOVER, "what remains until the unit is stopped, as with Type=oneshot: none, service or exclusive")
-            .since(4),
+        text(LEFTOVER, "what remains until the unit is stopped, as with Type=oneshot: none, service or exclusive"),
         dword(
             TERMINATE_TIMEOUT,
             TERMINATE_TIMEOUT_MS as u64,
             Range::Any,
             "with a Leftover, how long the stop may take",
         )
-        .unit("ms")
-        .since(4),
+        .unit("ms"),
     ],
-    level: 2,
     can_be_copied: true,
     ..BuiltInType::new(GENERIC_SERVICE, "generic-service", LeftoverRule::Depends(leftover))
 };
 
 fn leftover(resource: &ResourceSettings<'_>) -> Leftover {
-    resource.declared().filter(|_| resource.has_level(Version::FOURTH)).unwrap_or(Leftover::Nothing)
+    resource.declared().unwrap_or(Leftover::Nothing)
 }
 
 /// The name of the type.

@@ -13,7 +13,7 @@ pub const TYPE: BuiltInType = BuiltInType {
         text(DOMAIN_XML, "the definition of the domain; `quorate domain set` checks and changes it").required(),
         HEALTH_CHECK,
         HEALTH_CHECK_TIMEOUT,
-        list(SNAPSHOTS, "its snapshots and checkpoints, which libvirt gets back at each start").read_only().since(4),
+        list(SNAPSHOTS, "its snapshots and checkpoints, which libvirt gets back at each start").read_only(),
         STORAGE_IN_USE,
         dword(
             TERMINATE_DELAY,
@@ -25,7 +25,6 @@ pub const TYPE: BuiltInType = BuiltInType {
         text(TPM_STATE, "the directory with the state of its TPM, to which /var/lib/libvirt/swtpm/UUID is linked"),
     ],
     optional: &[HEALTH_CHECK_GRACE],
-    level: 3,
     migrates: true,
     // Its processes are in a cgroup that the resource host kills, and its disks are resources that fence by themselves.
     ..BuiltInType::new(LIBVIRT_DOMAIN, "libvirt-domain", LeftoverRule::Always(Leftover::Nothing))

@@ -17,9 +17,7 @@ pub const TYPE: BuiltInType = BuiltInType {
         text("CreatingDC", "no effect; in WSFC: directory server that created the computer object").read_only(),
         text("CryptoContainerGUID", "no effect; in WSFC: id of the key container").read_only(),
         text(DNS_NAME, "DNS label; if not set, Name"),
-        list(DNS_RECORDS, "the records registered in the DNS: names, and addresses with a reverse record")
-            .read_only()
-            .since(2),
+        list(DNS_RECORDS, "the records registered in the DNS: names, and addresses with a reverse record").read_only(),
         text("DnsSuffix", "DNS domain").read_only(),
         dword(TTL, 1200, Any, "time to live of the host record").unit("s"),
         file_time("LastDNSUpdateTime", "last registration in DNS").read_only(),

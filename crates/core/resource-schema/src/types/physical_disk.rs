@@ -12,12 +12,11 @@ pub const TYPE: BuiltInType = BuiltInType {
         list(
             ADDITIONAL_DISKS,
             "the ids of further disks of its volume group. Needed only if they are encrypted, or if a node also sees snapshots of them",
-        )
-        .since(3),
+        ),
         text(DISK_ID, "the disk, by the id that `quorate disk list` shows").required(),
         RUN_CHECK,
-        list(LOGICAL_VOLUMES, "logical volumes to activate without mounting them: san/mail").since(3),
-        text(LUKS_PASSPHRASE, "the secret that unlocks LUKS on the disk: ${secret:luks}").since(3),
+        list(LOGICAL_VOLUMES, "logical volumes to activate without mounting them: san/mail"),
+        text(LUKS_PASSPHRASE, "the secret that unlocks LUKS on the disk: ${secret:luks}"),
         MOUNT_OPTIONS,
         list(
             MOUNT_POINTS,
@@ -31,9 +30,8 @@ pub const TYPE: BuiltInType = BuiltInType {
             SWITCH,
             "reserve the disk for its owner. If 0, its group waits until an unreachable node is back or known to be off",
         ),
-        list(VOLUME_GROUP_DISKS, "the further disks that it has reserved for its volume group").read_only().since(3),
+        list(VOLUME_GROUP_DISKS, "the further disks that it has reserved for its volume group").read_only(),
     ],
-    level: 2,
     characteristics: CAN_BE_QUORUM,
     class: ResourceClass::Storage,
     subclass: SUBCLASS,

@@ -2,12 +2,10 @@
 
 use crate::built_in::BuiltInType;
 use crate::leftover::{Leftover, LeftoverRule};
-use model::Version;
 use model::property::Range::Within;
 use model::property::row::{dword, list, text};
 
 pub const TYPE: BuiltInType = BuiltInType {
-    level: Version::THIRD.level,
     private: &[
         text(BIN_DIRECTORY, "the directory of PostgreSQL's programs; if empty, they are searched for"),
         list(CLIENT_AUTHENTICATION, "lines for pg_hba.conf, which come before those of that file"),
@@ -26,8 +24,7 @@ pub const TYPE: BuiltInType = BuiltInType {
             Within(0, 86_400_000),
             "a standby whose replay lags by more gets no read address and no switchover; 0 for no limit",
         )
-        .unit("ms")
-        .since(4),
+        .unit("ms"),
         dword(
             MINIMUM_STANDBYS,
             1,

@@ -14,7 +14,6 @@ pub const TYPE: BuiltInType = BuiltInType {
             "the program's options as NAME=VALUE, one per line; `quorate node power-agent` stores them encrypted",
         ),
     ],
-    level: 2,
     ..BuiltInType::new(POWER_AGENT, "power-agent", LeftoverRule::Always(Leftover::Nothing))
 };
 

@@ -4,7 +4,6 @@
 
 use crate::built_in::BuiltInType;
 use crate::leftover::{Leftover, LeftoverRule};
-use model::Version;
 use model::property::Property;
 use model::property::row::{qword, text};
 
@@ -19,8 +18,5 @@ pub const REPLICA_LAG: Property =
         .read_only();
 
 const fn role(name: &'static str, implementation: &'static str) -> BuiltInType {
-    BuiltInType {
-        level: Version::THIRD.level,
-        ..BuiltInType::new(name, implementation, LeftoverRule::Always(Leftover::Nothing))
-    }
+    BuiltInType { ..BuiltInType::new(name, implementation, LeftoverRule::Always(Leftover::Nothing)) }
 }

@@ -5,12 +5,10 @@ use super::generic_application::{
 };
 use crate::built_in::BuiltInType;
 use crate::leftover::{Leftover, LeftoverRule};
-use model::Version;
 use model::property::Range;
 use model::property::row::{dword, list, text};
 
 pub const TYPE: BuiltInType = BuiltInType {
-    level: Version::THIRD.level,
     private: &[
         text("CommandLine", "the program and its arguments").required(),
         CPU_LIMIT,

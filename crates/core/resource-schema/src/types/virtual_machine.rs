@@ -5,7 +5,6 @@ use crate::built_in::BuiltInType;
 use crate::health_properties::{HEALTH_CHECK, HEALTH_CHECK_TIMEOUT, STARTUP_TIME};
 use crate::leftover::{Leftover, LeftoverRule, ResourceSettings};
 use crate::storage_in_use::STORAGE_IN_USE;
-use model::Version;
 use model::property::Property;
 use model::property::Range::{Any, Within};
 use model::property::row::{SWITCH, dword, text};
@@ -34,19 +33,15 @@ pub const TYPE: BuiltInType = BuiltInType {
     ],
     optional: &[
         HEALTH_CHECK_GRACE,
-        dword(SANDBOX, 1, SWITCH, "run QEMU as an unprivileged user and in its sandbox, as far as Options allow that")
-            .since(3),
-        dword(TAKE_FROM_OTHERS, 0, SWITCH, "take its device even if another cluster or program has reserved it")
-            .since(3),
+        dword(SANDBOX, 1, SWITCH, "run QEMU as an unprivileged user and in its sandbox, as far as Options allow that"),
+        dword(TAKE_FROM_OTHERS, 0, SWITCH, "take its device even if another cluster or program has reserved it"),
         dword(
             USE_RESERVATIONS,
             1,
             SWITCH,
             "reserve an Image that is a device. If 0, its group waits until an unreachable node is back or known to be off",
-        )
-        .since(3),
+        ),
     ],
-    level: 2,
     migrates: true,
     ..BuiltInType::new(VIRTUAL_MACHINE, "virtual-machine", LeftoverRule::Depends(leftover))
 };
@@ -60,8 +55,7 @@ pub const TAKE_FROM_OTHERS: &str = "TakeFromOthers";
 
 pub const HEALTH_CHECK_GRACE: Property =
     dword("HealthCheckGrace", 120_000, Any, "how long its health check may keep failing, as it does during a reboot")
-        .unit("ms")
-        .since(4);
+        .unit("ms");
 
 /// Extra property passed to a Virtual Machine: the ids of the disk resources in its group, which do their own fencing.
 pub const GROUP_DISKS: &str = "GroupDisks";
@@ -73,7 +67,7 @@ pub const DEVICES: &str = "/dev/";
 /// to wait for.
 fn leftover(resource: &ResourceSettings<'_>) -> Leftover {
     let is_unreserved = resource.text(IMAGE).starts_with(DEVICES) && resource.is_off(USE_RESERVATIONS);
-    if is_unreserved && resource.has_level(Version::THIRD) { Leftover::Exclusive } else { Leftover::Nothing }
+    if is_unreserved { Leftover::Exclusive } else { Leftover::Nothing }
 }
 
 /// Returns whether an instruction of a move asks for machines to be stopped instead of migrated.

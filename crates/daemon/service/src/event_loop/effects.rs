@@ -157,7 +157,7 @@ impl Shell for EventLoop {
     }
 
     fn end(&mut self, cause: EndCause) {
-        self.loop_state.exit_reason.get_or_insert(match self.node.state().check_runnable(SUPPORTED_VERSIONS) {
+        self.loop_state.exit_reason.get_or_insert(match self.node.state().check_readable(SUPPORTED_VERSIONS) {
             Err(reason) => ExitReason::Fatal(reason.to_string()),
             Ok(()) => ExitReason::IncarnationEnded(cause),
         });

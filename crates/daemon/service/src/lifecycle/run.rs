@@ -95,6 +95,7 @@ pub fn run(start: &StartOptions, format: LogFormat, inherited: Option<Inherited>
             ExitCode::from(EXIT_EVICTED)
         }
         Ok(ExitReason::IncarnationEnded(EndCause::LogLost(loss))) => fail(&log_loss::condemn_and_explain(start, loss)),
+        Ok(ExitReason::IncarnationEnded(cause @ EndCause::OlderPeer(_))) => fail(&cause.to_string()),
         Ok(ExitReason::IncarnationEnded(cause)) => {
             tracing::warn!("this incarnation is over: {cause}; the service restarts");
             ExitCode::from(EXIT_RESTART)

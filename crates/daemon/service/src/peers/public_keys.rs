@@ -8,7 +8,7 @@ use crate::secrets::NodeSecret;
 use crate::settings::Settings;
 use api::keys;
 use cluster_state::State;
-use model::{Guid, NodeId, NodeKeys, Pass, Version, VoterId};
+use model::{Guid, NodeId, NodeKeys, Pass, VoterId};
 use std::collections::BTreeMap;
 use std::sync::Arc;
 use tls::Credentials;
@@ -21,8 +21,7 @@ pub struct PeerKeys {
     instance: Guid,
     secret: Arc<NodeSecret>,
     trust: Arc<Trust>,
-    /// `None` while traffic is neither authenticated nor encrypted.
-    nodes: Option<KeysByVoter>,
+    nodes: KeysByVoter,
     passes: BTreeMap<NodeId, Pass>,
     key_cache: KeyCache,
     /// Detects changes of the database keys from which the other fields are read.
@@ -37,11 +36,10 @@ impl PeerKeys {
         let named = settings.cluster.nodes.iter();
         let nodes: KeysByVoter =
             named.map(|node| (VoterId { node: NodeId(node.id), storage: node.storage }, node.keys)).collect();
-        let nodes = Some(nodes).filter(|nodes| nodes.values().any(Option::is_some));
         let name = format!("Quorate node {} of cluster {instance}", settings.node_name);
         let credentials = Credentials::new(&secret.signing_seed(), &name);
         let passes = BTreeMap::new();
-        let trust = Arc::new(Trust::new(credentials, secret.pass(instance), keyring(nodes.as_ref(), &passes)));
+        let trust = Arc::new(Trust::new(credentials, secret.pass(instance), keyring(&nodes, &passes)));
         let watcher = KeyWatcher::new([keys::NODES, keys::VAULT]);
         PeerKeys { me: me.node, instance, secret, trust, nodes, passes, key_cache: KeyCache::new(), watcher }
     }
@@ -55,20 +53,19 @@ impl PeerKeys {
         if !state.is_formed() || !self.watcher.has_changed(state) {
             return;
         }
-        let nodes = (state.version() >= Version::SECOND).then(|| {
-            let nodes = state.config().nodes.values();
-            nodes.map(|node| (VoterId { node: node.id, storage: node.storage }, state.node_keys(node.id))).collect()
-        });
+        let nodes = state.config().nodes.values();
+        let nodes =
+            nodes.map(|node| (VoterId { node: node.id, storage: node.storage }, state.node_keys(node.id))).collect();
         let passes = state.config().nodes.keys().filter_map(|node| Some((*node, state.node_pass(*node)?))).collect();
         if (&self.nodes, &self.passes) != (&nodes, &passes) {
             (self.nodes, self.passes) = (nodes, passes);
-            self.trust.set(keyring(self.nodes.as_ref(), &self.passes));
+            self.trust.set(keyring(&self.nodes, &self.passes));
             self.send_to_heartbeats(heartbeats);
         }
     }
 
     pub fn send_to_heartbeats(&mut self, heartbeats: &Heartbeats) {
-        let nodes = self.nodes.iter().flatten().map(|(voter, keys)| (voter.node, *keys)).collect();
+        let nodes = self.nodes.iter().map(|(voter, keys)| (voter.node, *keys)).collect();
         heartbeats.set_authenticator(Authenticator::new(
             &self.secret,
             self.instance,
@@ -79,7 +76,7 @@ impl PeerKeys {
     }
 }
 
-fn keyring(nodes: Option<&KeysByVoter>, passes: &BTreeMap<NodeId, Pass>) -> Keyring {
-    let signing = nodes.into_iter().flatten().map(|(voter, keys)| (*voter, keys.map(|keys| keys.signing)));
-    Keyring { nodes: signing.collect(), passes: passes.clone(), encrypted: nodes.is_some() }
+fn keyring(nodes: &KeysByVoter, passes: &BTreeMap<NodeId, Pass>) -> Keyring {
+    let signing = nodes.iter().map(|(voter, keys)| (*voter, keys.map(|keys| keys.signing)));
+    Keyring { nodes: signing.collect(), passes: passes.clone() }
 }

@@ -29,8 +29,8 @@ pub struct PeerRequestHandler {
 
 #[tonic::async_trait]
 impl PeerHandler for PeerRequestHandler {
-    fn on_peer_call(&self, by: VoterId, is_member: bool) {
-        self.api.router.events.input(Input::PeerConnected { by, is_member });
+    fn on_peer_call(&self, by: VoterId, is_member: bool, is_older: bool) {
+        self.api.router.events.input(Input::PeerConnected { by, is_member, is_older });
     }
 
     fn deliver(&self, message: Message) {
@@ -192,6 +192,7 @@ fn allowed_origin(command: &LogCommand) -> AllowedOrigin {
             | MemberCommand::Compare,
         )
         | LogCommand::Tick
+        | LogCommand::Migrate(_)
         | LogCommand::Form(_) => AllowedOrigin::Leader,
         LogCommand::Client(_)
         | LogCommand::Planned { .. }

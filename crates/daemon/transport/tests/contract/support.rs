@@ -28,10 +28,10 @@ pub(crate) fn message(from: u32, to: u32, index: u64) -> Message {
     Message { from: voter(from).as_u64(), to: voter(to).as_u64(), index, ..Message::default() }
 }
 
-/// Returns the keyring of the test nodes: all their keys, with TLS required.
+/// Returns the keyring of the test nodes: all their keys.
 pub(crate) fn keyring() -> Keyring {
     let keys = (1..=4).map(|node| (voter(node), Some(credentials(node).signing_key())));
-    Keyring { nodes: keys.collect(), encrypted: true, ..Keyring::default() }
+    Keyring { nodes: keys.collect(), ..Keyring::default() }
 }
 
 pub(crate) fn credentials(node: u32) -> Credentials {

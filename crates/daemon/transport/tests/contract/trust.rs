@@ -2,15 +2,10 @@
 
 use crate::support::*;
 use model::NodeId;
-use std::collections::BTreeMap;
 use transport::LinkEvent::{Down, Up};
 use transport::{Keyring, Trust};
 
 const LOOPBACK: &str = "127.0.0.1:0";
-
-fn plaintext_keyring() -> Keyring {
-    Keyring::default()
-}
 
 #[tokio::test]
 async fn key_mismatch_on_either_side_blocks_the_link() {
@@ -35,9 +30,9 @@ async fn key_mismatch_on_either_side_blocks_the_link() {
 }
 
 #[tokio::test]
-async fn stale_node_learns_that_tls_is_required() {
+async fn node_that_knows_no_keys_yet_connects() {
     let mut server = Server::start(1, CLUSTER, LOOPBACK).await;
-    let trust = Trust::new(credentials(2), [0; 32], plaintext_keyring());
+    let trust = Trust::new(credentials(2), [0; 32], Keyring::default());
     let mut sender = Sender::with_trust(2, CLUSTER, &[(1, server.address)], trust);
     sender.wait_for(Up(NodeId(1))).await;
     sender.links.send(message(2, 1, 1));
@@ -45,14 +40,13 @@ async fn stale_node_learns_that_tls_is_required() {
 }
 
 #[tokio::test]
-async fn link_upgrades_to_tls_without_downtime_or_is_cut_off() {
+async fn link_survives_the_arrival_of_keys_unless_its_key_is_wrong() {
     let mut server =
-        Server::with_trust(1, CLUSTER, LOOPBACK, Trust::new(credentials(1), [0; 32], plaintext_keyring())).await;
+        Server::with_trust(1, CLUSTER, LOOPBACK, Trust::new(credentials(1), [0; 32], Keyring::default())).await;
     let peers = [(1, server.address)];
-    let mut sender = Sender::with_trust(2, CLUSTER, &peers, Trust::new(credentials(2), [0; 32], plaintext_keyring()));
-    // This sender has a wrong key for node 1, so it cannot reconnect.
-    let wrong = Keyring { nodes: BTreeMap::from([(voter(1), Some([5; 32]))]), ..Keyring::default() };
-    let mut stubborn = Sender::with_trust(3, CLUSTER, &peers, Trust::new(credentials(3), [0; 32], wrong));
+    let mut sender = Sender::with_trust(2, CLUSTER, &peers, Trust::new(credentials(2), [0; 32], Keyring::default()));
+    // This sender does not have the key of node 3.
+    let mut stubborn = Sender::with_trust(3, CLUSTER, &peers, Trust::new(credentials(9), [0; 32], Keyring::default()));
     for sender in [&mut sender, &mut stubborn] {
         sender.wait_for(Up(NodeId(1))).await;
     }

@@ -139,8 +139,7 @@ pub(in crate::property) const CLUSTER: &[Property] = &[
         Within(0, 3600),
         "how long a node without a lease keeps its resources frozen before it kills them; 0 to kill at once",
     )
-    .unit("s")
-    .since(3),
+    .unit("s"),
     dword("GroupDependencyTimeout", 600, Any, "how long a group waits for the groups that it depends on").unit("s"),
     dword(
         "HangRecoveryAction",
@@ -164,7 +163,7 @@ pub(in crate::property) const CLUSTER: &[Property] = &[
         Any,
         "id of the node that loses its vote first when votes split evenly; 0 for none",
     ),
-    dword("MaintenanceMode", 0, SWITCH, "ignore failed health checks, and recover no failed resource").since(3),
+    dword("MaintenanceMode", 0, SWITCH, "ignore failed health checks, and recover no failed resource"),
     dword("MaximumParallelMigrations", 1, Any, "maximum number of concurrent live migrations"),
     dword(
         "MessageBufferLength",
@@ -240,8 +239,7 @@ pub(in crate::property) const CLUSTER: &[Property] = &[
         1,
         SWITCH,
         "retry failed resources with growing pauses; 0 waits for RetryPeriodOnFailure, as WSFC does",
-    )
-    .since(4),
+    ),
     dword(
         "RootMemoryReserved",
         ALL_BITS,
@@ -289,8 +287,7 @@ pub(in crate::property) const CLUSTER: &[Property] = &[
         "no effect; in WSFC: shared volumes also use client networks",
     ),
     dword("WatchdogTimeout", 0, Within(0, 600), "timeout of each node's watchdog; 0 turns watchdog fencing off")
-        .unit("s")
-        .since(4),
+        .unit("s"),
     dword(
         "WitnessDatabaseWriteTimeout",
         300,

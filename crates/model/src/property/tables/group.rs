@@ -28,10 +28,9 @@ pub(in crate::property) const GROUP: &[Property] = &[
         0,
         WithinOr(0, 64, &[(ALL_BITS, "all")]),
         "number of nodes that run a copy of the group; 0 for an ordinary group",
-    )
-    .since(3),
-    dword("CopyNode", 0, Any, "for a copy, the id of its node").read_only().since(3),
-    text("CopyOf", "for a copy, the id of its template").read_only().since(3),
+    ),
+    dword("CopyNode", 0, Any, "for a copy, the id of its node").read_only(),
+    text("CopyOf", "for a copy, the id of its template").read_only(),
     dword(
         "DefaultOwner",
         ALL_BITS,
@@ -50,7 +49,7 @@ pub(in crate::property) const GROUP: &[Property] = &[
         "maximum number of failovers within FailoverPeriod; 0xFFFFFFFF for the number of nodes minus one",
     ),
     dword("FaultDomain", 0, Any, "no effect; in WSFC: fault domain index in an availability set"),
-    list("ForbiddenNodes", "names of the nodes on which the group never runs").since(3),
+    list("ForbiddenNodes", "names of the nodes on which the group never runs"),
     dword("GroupStartDelay", 0, Within(0, 1_800_000), "delay before the group is brought online").unit("ms"),
     dword("GroupType", 9999, Any, "what the group is for (CLUSGROUP_TYPE)").read_only(),
     dword(
@@ -58,29 +57,26 @@ pub(in crate::property) const GROUP: &[Property] = &[
         0,
         Listed(&[(0, "owner"), (1, "keepalived")]),
         "with keepalived, hooks also notify a standby of its faults and its stop, and are never killed",
-    )
-    .since(4),
+    ),
     dword(
         "HookTimeout",
         60_000,
         Within(10, 3_600_000),
         "time after which OnActiveCommand or OnStandbyCommand is killed",
     )
-    .unit("ms")
-    .since(3),
-    text("HookUser", "user who runs OnActiveCommand and OnStandbyCommand").since(3),
+    .unit("ms"),
+    text("HookUser", "user who runs OnActiveCommand and OnStandbyCommand"),
     dword("LockedFromMoving", 0, SWITCH, "refuse requests to move the group; it still fails over"),
     text("Name", "name").read_only(),
-    list("NodeChecks", "node checks whose failure forbids a node (NAME) or lowers its rank (NAME:WEIGHT)").since(3),
-    text("OnActiveCommand", "shell command that a node runs when the group has come online there").since(3),
-    text("OnStandbyCommand", "shell command that a node runs when it loses the group, or starts without it").since(3),
+    list("NodeChecks", "node checks whose failure forbids a node (NAME) or lowers its rank (NAME:WEIGHT)"),
+    text("OnActiveCommand", "shell command that a node runs when the group has come online there"),
+    text("OnStandbyCommand", "shell command that a node runs when it loses the group, or starts without it"),
     dword(
         "OwnerSelection",
         0,
         Listed(&[(0, "next"), (1, "best")]),
         "with best, every start and failover takes the first preferred owner that is available, and waits for no other",
-    )
-    .since(4),
+    ),
     dword("PersistentState", 0, SWITCH, "bring the group online when the cluster forms"),
     dword("PlacementOptions", 0, SWITCH, "no effect; in WSFC: 1 excludes the group from balancing"),
     text("PreferredSite", "name of the preferred site"),
@@ -98,6 +94,6 @@ pub(in crate::property) const GROUP: &[Property] = &[
     )
     .unit("s"),
     qword("StatusInformation", 0, "bits of CLUSGRP_STATUS").read_only(),
-    dword("StopWhenChecksFail", 0, SWITCH, "stop the group while its node checks forbid every node").since(3),
+    dword("StopWhenChecksFail", 0, SWITCH, "stop the group while its node checks forbid every node"),
     dword("UpdateDomain", 0, Any, "no effect; in WSFC: update domain index in an availability set"),
 ];

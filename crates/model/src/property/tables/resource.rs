@@ -5,7 +5,7 @@ use crate::property::Range::{Any, Listed, Within};
 use crate::property::row::{ALL_BITS, SWITCH, dword, list, qword, text};
 
 pub(in crate::property) const RESOURCE: &[Property] = &[
-    text("CopyOf", "in a copy, the id of the template's resource").read_only().since(3),
+    text("CopyOf", "in a copy, the id of the template's resource").read_only(),
     dword("CpuNeeded", 0, Any, "CPU time the resource needs; 0 for no requirement").unit("% of a CPU"),
     dword("DeadlockTimeout", 300_000, Within(1000, ALL_BITS), "timeout of one call to the resource type").unit("ms"),
     text("Description", "comment"),
@@ -15,8 +15,7 @@ pub(in crate::property) const RESOURCE: &[Property] = &[
         Listed(&[(0, "nothing"), (1, "log"), (2, "recover")]),
         "no effect; in WSFC: what the cluster does after a failure inside the resource",
     ),
-    dword("Freezable", 1, SWITCH, "the resource may be frozen instead of killed when its node's lease expires")
-        .since(3),
+    dword("Freezable", 1, SWITCH, "the resource may be frozen instead of killed when its node's lease expires"),
     dword(
         "IsAlivePollInterval",
         ALL_BITS,
@@ -68,7 +67,7 @@ pub(in crate::property) const RESOURCE: &[Property] = &[
     )
     .unit("ms"),
     dword("SeparateMonitor", 0, SWITCH, "run in a resource host of its own"),
-    dword("StartFailureIsFatal", 0, SWITCH, "fail over after a start that fails, even if restarts are left").since(4),
+    dword("StartFailureIsFatal", 0, SWITCH, "fail over after a start that fails, even if restarts are left"),
     qword("StatusInformation", 0, "bits of CLUSRES_STATUS").read_only(),
     text("Type", "name of the resource type").read_only(),
 ];

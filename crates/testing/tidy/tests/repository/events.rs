@@ -7,7 +7,7 @@ use std::fmt::Write;
 fn events_page_is_up_to_date() {
     let mut page = String::from(
         "# Events\n\nMade from `crates/model/src/message/catalogue.rs`; change that, then run `./fix`.\n`quorate events -o json` and `quorate explain` show the \
-         number of an event, and `quorate events --explain 100` prints its row.\nNumbers never change. Events that were recorded at functional level 1 have \
+         number of an event, and `quorate events --explain 100` prints its row.\nNumbers never change.  Events that are stored as plain text have \
          none.\n\n| number | meaning | cause | what to do |\n| --- | --- | --- | --- |\n",
     );
     for kind in EVENTS {

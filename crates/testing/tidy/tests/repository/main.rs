@@ -5,6 +5,7 @@ mod documentation;
 mod events;
 mod generated;
 mod naming;
+mod old_levels;
 mod properties;
 mod resource_types;
 mod service_layers;

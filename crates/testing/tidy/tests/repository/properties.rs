@@ -26,11 +26,7 @@ fn property_definitions_are_valid() {
             let name = property.name;
             let default = default_value(property);
             assert_eq!(default.type_name(), property.syntax.value_type_name(), "{owner} {name}");
-            assert!(
-                !property.meaning.is_empty()
-                    && (1..=u32::from(model::level::SUPPORTED_VERSIONS.highest.level)).contains(&property.level),
-                "{owner} {name}"
-            );
+            assert!(!property.meaning.is_empty(), "{owner} {name}");
             let settable = Property { access: Access::ReadWrite, ..*property };
             assert_eq!(check(&settable, &default), Ok(()), "{owner} {name}: the default is out of range");
             assert!(

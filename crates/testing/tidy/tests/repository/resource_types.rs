@@ -21,16 +21,6 @@ fn every_type_file_has_a_table_row() {
     }
 }
 
-/// Returns the code below `src` without its tests, which may name types as users do.
-fn product_sources() -> Vec<(String, String)> {
-    let sources = tidy::rust_sources().into_iter().map(|path| tidy::read(&path));
-    let product =
-        sources.filter(|(name, _)| name.contains("/src/") && !name.ends_with("/tests.rs") && !name.contains("/tests/"));
-    product
-        .map(|(name, text)| (name, text.split("#[cfg(test)]\nmod tests {").next().unwrap_or_default().to_owned()))
-        .collect()
-}
-
 /// Returns the files that contain this string literal.
 fn files_with<'a>(sources: &'a [(String, String)], literal: &str) -> Vec<&'a str> {
     let literal = format!("\"{literal}\"");
@@ -51,8 +41,9 @@ fn type_names_appear_only_in_their_own_file() {
         "crates/quorate/",
         "crates/testing/simulator/",
     ];
-    let (client_sources, cluster_sources): (Vec<_>, Vec<_>) =
-        product_sources().into_iter().partition(|(name, _)| CLIENTS.iter().any(|client| name.starts_with(client)));
+    let (client_sources, cluster_sources): (Vec<_>, Vec<_>) = tidy::product_sources()
+        .into_iter()
+        .partition(|(name, _)| CLIENTS.iter().any(|client| name.starts_with(client)));
     for built_in in BUILT_IN_TYPES {
         for literal in [built_in.name, built_in.implementation] {
             let files = files_with(&cluster_sources, literal);

@@ -1,7 +1,7 @@
 //! Wire conversions of membership commands, and of the reports that nodes make about themselves.
 
 use super::adapters::{adapters_from_wire, adapters_to_wire};
-use super::{fencing, rolling_update, version_from_wire};
+use super::{fencing, rolling_update};
 use crate::replica;
 use cluster_state::command::{
     CheckResults, Description, Digest, DownCause, HookFailure, LogCommand, MemberCommand, NewNode, Rejoin, Thawed,
@@ -167,8 +167,8 @@ pub(super) fn from_wire(command: wire::NodeCommand) -> Result<LogCommand, Decode
             number: report.number,
             version: report.version,
             versions: VersionRange {
-                lowest: version_from_wire(report.lowest_version),
-                highest: version_from_wire(report.highest_version),
+                lowest: model::Version::from_dword(report.lowest_version),
+                highest: model::Version::from_dword(report.highest_version),
             },
         },
         Wire::Stopping(Stopping { node, incarnation }) => {
@@ -217,8 +217,8 @@ fn join_from_wire(join: Join) -> MemberCommand {
         version: join.version,
         pid: join.pid,
         versions: VersionRange {
-            lowest: version_from_wire(join.lowest_version),
-            highest: version_from_wire(join.highest_version),
+            lowest: model::Version::from_dword(join.lowest_version),
+            highest: model::Version::from_dword(join.highest_version),
         },
         ignore_persistent_state: join.ignore_persistent_state,
         lost_lease: join.lost_lease,

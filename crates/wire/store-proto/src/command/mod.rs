@@ -12,7 +12,7 @@ mod tests;
 
 use bytes::Bytes;
 use cluster_state::command::Form;
-use model::{ClusterTime, GroupId, Reason, Requester, ResourceId, Version, WallTime};
+use model::{ClusterTime, GroupId, Reason, Requester, ResourceId, Version, WallTime, Win32Code};
 use prost::Message;
 use proto::command::{reason_to_wire, request_id_from_wire, request_id_to_wire};
 use proto::error::{decode_all, decode_guid, encode_guid, required};
@@ -39,13 +39,26 @@ pub fn encode_entry(entry: &Entry) -> Bytes {
         account,
         machine,
         command: Some(command_to_wire(&entry.command)),
+        result: None,
     };
     Bytes::from(wire.encode_to_vec())
 }
 
+/// Adds the code of its reply to an encoded entry.
+pub fn with_result(entry: &[u8], code: Win32Code) -> Bytes {
+    // Protobuf merges messages that follow each other.
+    let result = wire::Entry { result: Some(code.number()), ..wire::Entry::default() };
+    [entry, &result.encode_to_vec()].concat().into()
+}
+
 pub fn decode_entry(bytes: &[u8]) -> Result<Entry, DecodeError> {
+    decode_entry_and_result(bytes).map(|(entry, _)| entry)
+}
+
+/// Also returns the number of the code that [`with_result`] has added, if any.
+pub fn decode_entry_and_result(bytes: &[u8]) -> Result<(Entry, Option<u32>), DecodeError> {
     let wire = wire::Entry::decode(bytes)?;
-    Ok(Entry {
+    let entry = Entry {
         time: ClusterTime(wire.time_ms),
         wall: WallTime(wire.wall_ms),
         zone_offset_s: wire.zone_offset_s,
@@ -54,7 +67,8 @@ pub fn decode_entry(bytes: &[u8]) -> Result<Entry, DecodeError> {
         reason: Reason::new(&wire.reason),
         requester: Requester::from_parts(wire.account, wire.machine),
         command: command_from_wire(required(wire.command, "entry.command")?)?,
-    })
+    };
+    Ok((entry, wire.result))
 }
 
 pub fn command_to_wire(command: &LogCommand) -> wire::Command {
@@ -66,6 +80,7 @@ pub fn command_to_wire(command: &LogCommand) -> wire::Command {
         LogCommand::Reports(reports) => Wire::Reports(reports::to_wire(reports)),
         LogCommand::Vault(command) => Wire::Vault(vault::to_wire(command)),
         LogCommand::Tick => Wire::Tick(wire::Tick {}),
+        LogCommand::Migrate(version) => Wire::Migrate(version.as_dword()),
         LogCommand::Planned { next_event, command } => {
             let command = Some(Box::new(proto::command_to_wire(command)));
             Wire::Planned(Box::new(wire::Planned { next_event: *next_event, command }))
@@ -81,6 +96,7 @@ pub fn command_from_wire(command: wire::Command) -> Result<LogCommand, DecodeErr
         Wire::Reports(reports) => LogCommand::Reports(reports::from_wire(reports)?),
         Wire::Vault(command) => LogCommand::Vault(vault::from_wire(command)?),
         Wire::Tick(wire::Tick {}) => LogCommand::Tick,
+        Wire::Migrate(version) => LogCommand::Migrate(Version::from_dword(version)),
         Wire::Node(command) => member::from_wire(command)?,
         Wire::Planned(planned) => {
             let command = *required(planned.command, "planned.command")?;
@@ -110,11 +126,6 @@ fn form_from_wire(form: wire::Form) -> Result<Form, DecodeError> {
         cluster_group: GroupId(decode_guid(&form.cluster_group, "form.cluster_group")?),
         available_storage: GroupId(decode_guid(&form.available_storage, "form.available_storage")?),
         cluster_name_resource: ResourceId(decode_guid(&form.cluster_name_resource, "form.cluster_name_resource")?),
-        version: version_from_wire(form.version),
+        version: Version::from_dword(form.version),
     })
-}
-
-/// Decodes a version. Data from before there were versions has 0, which means the first.
-fn version_from_wire(dword: u32) -> Version {
-    if dword == 0 { Version::FIRST } else { Version::from_dword(dword) }
 }

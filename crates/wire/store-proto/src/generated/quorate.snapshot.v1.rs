@@ -29,10 +29,10 @@ pub mod record {
         End(super::End),
         #[prost(message, tag = "160")]
         GroupSet(super::GroupSet),
-        /// Follows the answers. From functional level 2 on.
+        /// Follows the answers.
         #[prost(message, tag = "400")]
         Outcomes(super::Outcomes),
-        /// Follows the outcomes. From functional level 2 on.
+        /// Follows the outcomes.
         #[prost(message, tag = "780")]
         Change(::proto::log::Change),
     }
@@ -61,7 +61,6 @@ pub struct Header {
     /// The storage generations used by evicted nodes, by node id.
     #[prost(btree_map = "uint32, uint32", tag = "360")]
     pub used_storage: ::prost::alloc::collections::BTreeMap<u32, u32>,
-    /// From functional level 2 on.
     #[prost(message, optional, tag = "430")]
     pub comparison: ::core::option::Option<Comparison>,
     /// The clock of the leader that wrote the latest entry, and its zone: local time minus UTC in seconds.
@@ -77,10 +76,9 @@ pub struct Header {
     /// Cluster time before which some answered requests have been forgotten.
     #[prost(uint64, tag = "400")]
     pub answers_forgotten_until_ms: u64,
-    /// By resource. From functional level 2 on.
+    /// By resource.
     #[prost(message, repeated, tag = "850")]
     pub migrations: ::prost::alloc::vec::Vec<Migration>,
-    /// From functional level 4 on.
     #[prost(message, optional, tag = "1000")]
     pub update: ::core::option::Option<UpdateProgress>,
 }
@@ -180,7 +178,6 @@ pub struct Node {
     pub unreached: ::prost::alloc::vec::Vec<::prost::bytes::Bytes>,
     #[prost(message, repeated, tag = "774")]
     pub missing_volumes: ::prost::alloc::vec::Vec<::proto::log::MissingVolume>,
-    /// From functional level 3 on.
     #[prost(message, optional, tag = "860")]
     pub removed: ::core::option::Option<RemovedIncarnation>,
     #[prost(uint64, tag = "861")]
@@ -310,7 +307,6 @@ pub struct Group {
     pub preemption: ::core::option::Option<Preemption>,
     #[prost(message, optional, tag = "160")]
     pub provider_wait: ::core::option::Option<ProviderWait>,
-    /// From functional level 2 on.
     #[prost(message, optional, tag = "410")]
     pub remains: ::core::option::Option<Remains>,
     /// Wall-clock time of the latest state change, in milliseconds since 1970.
@@ -318,12 +314,10 @@ pub struct Group {
     pub state_changed_wall_ms: u64,
     #[prost(message, optional, tag = "371")]
     pub last_move: ::core::option::Option<LastMove>,
-    /// From functional level 3 on.
     #[prost(bool, tag = "900")]
     pub standby: bool,
     #[prost(uint32, tag = "901")]
     pub tolerated_weight: u32,
-    /// From functional level 4 on.
     #[prost(uint32, repeated, tag = "1020")]
     pub failed_on: ::prost::alloc::vec::Vec<u32>,
     #[prost(uint32, tag = "1021")]
@@ -456,7 +450,6 @@ pub struct Startup {
     pub level: ::core::option::Option<u32>,
     #[prost(uint64, optional, tag = "3")]
     pub level_until_ms: ::core::option::Option<u64>,
-    /// From functional level 3 on.
     #[prost(bool, tag = "4")]
     pub is_recovery: bool,
 }
@@ -537,7 +530,7 @@ pub struct Resource {
     pub status_code: u32,
     #[prost(string, tag = "15")]
     pub status_text: ::prost::alloc::string::String,
-    /// Replaces the text from functional level 2 on.
+    /// If present, it replaces the text.
     #[prost(message, optional, tag = "421")]
     pub status_said: ::core::option::Option<Sentence>,
     #[prost(bool, optional, tag = "140")]
@@ -549,7 +542,7 @@ pub struct Resource {
     /// Wall-clock time of the latest state change, in milliseconds since 1970.
     #[prost(uint64, tag = "370")]
     pub state_changed_wall_ms: u64,
-    /// From functional level 2 on: when its latest start or stop began, in cluster time, and how long the latest of each
+    /// When its latest start or stop began, in cluster time, and how long the latest of each
     /// took.
     #[prost(uint64, tag = "760")]
     pub pending_since_ms: u64,
@@ -557,19 +550,17 @@ pub struct Resource {
     pub start_ms: ::core::option::Option<u32>,
     #[prost(uint32, optional, tag = "762")]
     pub stop_ms: ::core::option::Option<u32>,
-    /// From functional level 3 on: why its `terminate` keeps failing.
+    /// Why its `terminate` keeps failing.
     #[prost(string, optional, tag = "870")]
     pub stop_failure: ::core::option::Option<::prost::alloc::string::String>,
-    /// From functional level 3 on: its properties have changed since its start.
+    /// Its properties have changed since its start.
     #[prost(bool, tag = "871")]
     pub needs_restart: bool,
-    /// From functional level 4 on: the time that its host allows for a `terminate` that other nodes wait for.
+    /// The time that its host allows for a `terminate` that other nodes wait for.
     #[prost(uint32, tag = "1001")]
     pub awaited_terminate_ms: u32,
-    /// From functional level 4 on.
     #[prost(message, optional, tag = "1050")]
     pub restart_gate: ::core::option::Option<HealthGate>,
-    /// From functional level 4 on.
     #[prost(uint32, optional, tag = "1020")]
     pub retries: ::core::option::Option<u32>,
     #[prost(bool, tag = "1021")]
@@ -630,7 +621,7 @@ pub struct Event {
     /// Empty for no reason.
     #[prost(string, tag = "260")]
     pub reason: ::prost::alloc::string::String,
-    /// Replaces the text from functional level 2 on.
+    /// If present, it replaces the text.
     #[prost(message, optional, tag = "420")]
     pub said: ::core::option::Option<Sentence>,
     /// The requester: a user, and a node or an address.
@@ -709,7 +700,7 @@ pub struct RefusedNode {
     pub node: u32,
     #[prost(string, tag = "2")]
     pub reason: ::prost::alloc::string::String,
-    /// Replaces the reason from functional level 2 on.
+    /// If present, it replaces the reason.
     #[prost(message, optional, tag = "3")]
     pub said: ::core::option::Option<Sentence>,
 }
@@ -753,7 +744,7 @@ pub struct Refusal {
     pub message: ::prost::alloc::string::String,
     #[prost(string, tag = "3")]
     pub next: ::prost::alloc::string::String,
-    /// Replaces the message from functional level 2 on.
+    /// If present, it replaces the message.
     #[prost(message, optional, tag = "4")]
     pub said: ::core::option::Option<Sentence>,
 }
@@ -770,7 +761,6 @@ pub enum MigrationStage {
     Copying = 0,
     Copied = 1,
     HandedOver = 2,
-    /// From functional level 4 on.
     SwitchingOver = 3,
 }
 impl MigrationStage {

@@ -30,8 +30,8 @@ fn guid(bytes: &[u8]) -> Guid {
 
 /// Computes the checksums of a [`Digest`]. Equal states give equal checksums on every machine.
 ///
-/// The wording of messages is left out. At functional level 1 each node formats the messages that it stores, so after a
-/// rolling upgrade healthy nodes hold different texts for the same event.
+/// The wording of messages is left out. A message that is stored as plain text has the wording of the program that
+/// applied its entry, so healthy nodes may hold different texts for the same event.
 pub fn digest(image: &StateImage) -> Vec<u32> {
     let mut parts = vec![0_u32; PARTS];
     let mut key = 0;
@@ -74,7 +74,7 @@ fn without_wording(record: &Record) -> Option<Record> {
             Some(Record::Resource(resource))
         }
         Record::Answer(wire::Answer { request_id, answer: Some(Answer::Refusal(refusal)) }) => {
-            // Only the code counts, because the arguments of a refusal can be phrases at every functional level.
+            // Only the code counts, because the arguments of a refusal can be phrases .
             let refusal = wire::Refusal { code: refusal.code, ..wire::Refusal::default() };
             Some(Record::Answer(wire::Answer {
                 request_id: request_id.clone(),
@@ -90,7 +90,7 @@ fn clear_wording(text: &mut String, structured: &mut Option<wire::Sentence>) {
     structured.iter_mut().for_each(clear_nested_text);
 }
 
-/// Clears the plain text within a structured message, which may quote a text that was stored at level 1.
+/// Clears the plain text within a structured message, which may quote a message that is stored as plain text.
 fn clear_nested_text(message: &mut wire::Sentence) {
     if message.number == PLAIN_TEXT_NUMBER {
         message.facts.clear();

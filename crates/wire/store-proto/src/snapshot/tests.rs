@@ -419,7 +419,7 @@ fn image_is_send() {
     assert_send(&image(1000));
 }
 
-/// Builds an image that stores `text` as plain text wherever functional level 1 stores a message.
+/// Builds an image that stores `text` as plain text wherever a message can be stored so.
 fn image_with_wording(text: &str) -> StateImage {
     let (mut image, plain) = (image(1), Message::from_text(text));
     let failed = resource(ResourceState::Failed, Recovery::Free, None);

@@ -25,13 +25,13 @@ impl Apply<'_> {
     }
 
     /// Returns the reply for a command that a destroyed cluster does not execute, or `None` if the command may proceed.
-    /// Only reports, ticks and node departures proceed; destroying again succeeds.
+    /// Only reports, ticks, the migration and node departures proceed; destroying again succeeds.
     pub(crate) fn check_not_destroyed(&self, command: &LogCommand) -> Option<Result<Reply, Refused>> {
         if !self.state.config.cluster.destroyed {
             return None;
         }
         match command {
-            LogCommand::Reports(_) | LogCommand::Tick => None,
+            LogCommand::Reports(_) | LogCommand::Tick | LogCommand::Migrate(_) => None,
             LogCommand::Member(
                 MemberCommand::Down { .. } | MemberCommand::Released { .. } | MemberCommand::Stopping { .. },
             ) => None,

@@ -8,7 +8,7 @@ use crate::outcome::Level;
 use crate::state::State;
 use api::keys::{self, Object};
 use bytes::Bytes;
-use model::{Feature, Guid, NodeId, Refused, Value, Version, WallTime, message};
+use model::{Guid, NodeId, Refused, Value, WallTime, message};
 use resource_schema::storage_in_use::{STALE, STORAGE_IN_USE};
 use resource_schema::types::libvirt_domain::LIBVIRT_DOMAIN;
 
@@ -30,7 +30,11 @@ impl State {
     pub fn force_quorum(&mut self, forced: &ForcedQuorum) -> Result<(), Refused> {
         self.index += 1;
         self.wall = forced.wall;
-        Apply::new(self).force_quorum(forced)
+        let mut apply = Apply::new(self);
+        if apply.state.needs_migration() {
+            apply.migrate(model::level::SUPPORTED_VERSIONS.highest);
+        }
+        apply.force_quorum(forced)
     }
 
     fn superseded_instances(&self) -> &[String] {
@@ -57,8 +61,7 @@ impl Apply<'_> {
         let mut draft = Draft::new(self.state);
         let root = Object::Cluster;
         draft.set(&root, keys::CLUSTER_INSTANCE_ID, Value::Sz(forced.instance.to_string()))?;
-        // Nodes at functional level 1 would not know when forced quorum ends.
-        if !others.is_empty() && self.state.version() >= Version::SECOND {
+        if !others.is_empty() {
             draft.set(&root, keys::FIX_QUORUM, Value::Dword(1))?;
             let mut superseded = self.state.superseded_instances().to_vec();
             superseded.push(self.state.config.cluster.instance.to_string());
@@ -87,9 +90,6 @@ impl Apply<'_> {
     }
 
     fn mark_image_records_stale(&mut self) {
-        if !self.state.supports(Feature::StorageInUse) {
-            return;
-        }
         let domains = self.state.config.resources.values().filter(|it| it.type_name == LIBVIRT_DOMAIN);
         for id in Vec::from_iter(domains.map(|it| it.id)) {
             let images = self.state.storage_in_use(id).iter().filter(|item| *item != STALE).cloned();

@@ -7,11 +7,20 @@ use crate::apply::Apply;
 use crate::command::{Form, NewNode, PropertyScope};
 use crate::outcome::Reply;
 use api::keys::{self, Object};
-use model::{Message, Refused, Value, Version, Win32Code, fold, group_type, message, name};
+use model::{Message, Refused, Value, Win32Code, fold, group_type, message, name};
 use resource_schema::NETWORK_NAME;
 
 impl Apply<'_> {
     pub(crate) fn apply_form(&mut self, form: &Form) -> Result<Reply, Refused> {
+        self.form_with(form, |draft| write_security_level(draft).and_then(|()| write_built_in_types(draft, |_| true)))
+    }
+
+    /// `write_built_ins` writes what every new cluster has beside its core objects.
+    pub(crate) fn form_with(
+        &mut self,
+        form: &Form,
+        write_built_ins: impl FnOnce(&mut Draft) -> Result<(), Refused>,
+    ) -> Result<Reply, Refused> {
         if !self.state.config.nodes.is_empty() {
             let message = message!(ClusterWasFormed { cluster: self.state.config.cluster.name });
             return Err(Refused::new(Win32Code::ERROR_CLUSTER_INVALID_REQUEST, message).next("quorate cluster show"));
@@ -19,7 +28,7 @@ impl Apply<'_> {
         check_form(form)?;
         let mut draft = Draft::new(self.state);
         write_cluster(&mut draft, form)?;
-        write_built_in_types(&mut draft, &(Version::FIRST.level..=form.version.level))?;
+        write_built_ins(&mut draft)?;
         for node in &form.nodes {
             write_node(&mut draft, node)?;
         }
@@ -93,20 +102,15 @@ fn write_cluster(draft: &mut Draft, form: &Form) -> Result<(), Refused> {
     let (level, revision) = (u32::from(form.version.level), u32::from(form.version.revision));
     draft.set(&Object::Cluster, keys::FUNCTIONAL_LEVEL, Value::Dword(level))?;
     draft.set(&Object::Cluster, keys::UPGRADE_VERSION, Value::Dword(revision))?;
-    write_security_level(draft, form.version)?;
     for class in [keys::NODES, keys::GROUPS, keys::RESOURCES, keys::RESOURCE_TYPES, keys::GROUP_SETS] {
         draft.create_key(class)?;
     }
     Ok(())
 }
 
-/// Writes SecurityLevel, which is not configurable: traffic between nodes is cleartext at functional level 1 and
-/// encrypted from level 2 on.
-pub(crate) fn write_security_level(draft: &mut Draft, version: Version) -> Result<(), Refused> {
+/// Writes SecurityLevel, which is not configurable: traffic between nodes is always encrypted.
+pub(crate) fn write_security_level(draft: &mut Draft) -> Result<(), Refused> {
     const ENCRYPT: u32 = 2;
-    if version < Version::SECOND {
-        return Ok(());
-    }
     draft.set(&Object::Cluster, "SecurityLevel", Value::Dword(ENCRYPT))
 }
 

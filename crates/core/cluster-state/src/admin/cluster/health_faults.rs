@@ -8,13 +8,9 @@ use crate::outcome::{Level, Reply};
 use crate::state::State;
 use api::keys::{self, Object};
 use model::health::{self, HealthFault};
-use model::{Message, Refused, Value, Version, Win32Code, fold, message};
+use model::{Message, Refused, Value, Win32Code, fold, message};
 
-/// Returns the rule that health fault events cite. Functional level 1 keeps the label that older releases write into
-/// the state.
-fn rule(state: &State) -> &'static str {
-    if state.config.cluster.version >= Version::SECOND { "policies 27.7" } else { "functions/crypto-health-worker" }
-}
+pub(crate) const RULE: &str = "policies 27.7";
 
 impl Apply<'_> {
     /// Adds a fault, replacing any with the same id.
@@ -34,7 +30,7 @@ impl Apply<'_> {
         self.store_faults(&faults)?;
         let by = if fault.provider.is_empty() { String::new() } else { format!(" by {}", shorten(&fault.provider)) };
         let text = message!(HealthFaultReported { fault: fault.id, by, description: shorten(&fault.description) });
-        self.record(Level::Warning, self.state.subject(&Object::Cluster), rule(self.state), text, Vec::new());
+        self.record(Level::Warning, self.state.subject(&Object::Cluster), RULE, text, Vec::new());
         Ok(Reply::Done)
     }
 
@@ -47,7 +43,7 @@ impl Apply<'_> {
         let removed = faults.remove(index);
         self.store_faults(&faults)?;
         let text = message!(HealthFaultRemoved { fault: removed.id });
-        self.record(Level::Information, self.state.subject(&Object::Cluster), rule(self.state), text, Vec::new());
+        self.record(Level::Information, self.state.subject(&Object::Cluster), RULE, text, Vec::new());
         Ok(Reply::Done)
     }
 

@@ -10,6 +10,5 @@ pub(crate) mod node;
 pub(crate) mod node_address;
 pub(crate) mod owner_positions;
 mod rebuild;
-mod reserved_names;
 pub(crate) mod upgrade;
 pub(crate) mod witness;

@@ -5,18 +5,12 @@ use crate::apply::Apply;
 use crate::command::{PropertyChange, PropertyScope};
 use crate::next_command::node_command;
 use crate::outcome::Reply;
-use crate::state::State;
 use api::keys::{self, Object};
-use model::{Message, NodeId, Refused, Value, Version, Win32Code, fold, message};
+use model::{Message, NodeId, Refused, Value, Win32Code, fold, message};
 
-impl State {
-    /// Returns whether the request changes a node's Address, which is in no property table. The property does not exist
-    /// at functional level 1.
-    pub(crate) fn changes_address(&self, scope: PropertyScope, changes: &[PropertyChange]) -> bool {
-        self.config.cluster.version >= Version::SECOND
-            && scope == PropertyScope::Common
-            && changes.iter().any(|change| fold::equals(&change.name, keys::ADDRESS))
-    }
+/// Returns whether the request changes a node's Address, which is in no property table.
+pub(crate) fn changes_address(scope: PropertyScope, changes: &[PropertyChange]) -> bool {
+    scope == PropertyScope::Common && changes.iter().any(|change| fold::equals(&change.name, keys::ADDRESS))
 }
 
 impl Apply<'_> {

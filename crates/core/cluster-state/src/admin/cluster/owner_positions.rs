@@ -1,5 +1,5 @@
 //! Saves an evicted node's positions in owner lists, and restores them when a node with the same name is added
-//! (policies 12.36, functional level 2).
+//! (policies 12.36).
 //!
 //! They are stored under `EvictedNodes\<name>`: one value per list, named after the object's key, holding the position.
 
@@ -10,7 +10,7 @@ use crate::state::State;
 use api::keys::{self, EVICTED_NODES, Object};
 use model::Message;
 use model::hive::join;
-use model::{NodeId, Refused, Value, Version, message};
+use model::{NodeId, Refused, Value, message};
 
 /// Maximum number of evicted nodes whose positions are retained. The oldest is dropped first.
 const EVICTED_NODES_MAX: usize = 64;
@@ -63,7 +63,7 @@ impl State {
 
     /// Saves the node's positions in the draft.
     pub(crate) fn save_owner_positions(&self, draft: &mut Draft, id: NodeId) -> Result<(), Refused> {
-        if self.config.cluster.version < Version::SECOND {
+        if self.config.old_logs.forgets_owner_positions {
             return Ok(());
         }
         let position = |list: OwnerList| {
@@ -120,7 +120,7 @@ impl State {
     pub(crate) fn describe_owner_positions(&self, id: NodeId) -> Option<Message> {
         let objects: Vec<Object> =
             self.owner_lists().filter(|list| list.owners.contains(&id)).map(|list| list.object).collect();
-        if self.config.cluster.version < Version::SECOND || objects.is_empty() {
+        if objects.is_empty() {
             return None;
         }
         let (lists, name) = (self.describe_owner_lists(&objects), &self.config.node(id).name);

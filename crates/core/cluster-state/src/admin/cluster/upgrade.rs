@@ -1,10 +1,7 @@
 //! Functional levels: tracks the versions that nodes support and upgrades the cluster (policies 18, decision 0008).
 
 use super::super::Draft;
-use super::form::write_security_level;
-use crate::admin::resources::built_in_types::write_built_in_types;
 use crate::apply::Apply;
-use crate::command::LogCommand;
 use crate::next_command::node_command;
 use crate::notifications::{cluster_flag, dword_buffer, object_type, upgrade_flag};
 use crate::outcome::{Level, Notification, Reply};
@@ -37,7 +34,7 @@ impl fmt::Display for UnsupportedLevel {
 impl std::error::Error for UnsupportedLevel {}
 
 /// The upgrade that the versions of the nodes allow.
-enum UpgradePath {
+pub(crate) enum UpgradePath {
     /// No node supports the next level. Holds the highest revision of the current level that all nodes support.
     SameLevel(Version),
     /// All nodes support this version of the next level.
@@ -47,6 +44,19 @@ enum UpgradePath {
 impl Apply<'_> {
     /// Checks or performs an upgrade to the next level. Fails with 87, 5973, 5974 or 5976.
     pub(crate) fn upgrade(&mut self, action: u32) -> Result<Reply, Refused> {
+        match self.check_upgrade(action)? {
+            (UpgradePath::NextLevel(version), UpgradeAction::Perform) => self.raise_level(version),
+            (UpgradePath::SameLevel(version), UpgradeAction::Perform) if version != self.state.version() => {
+                self.write_version(version, false);
+                let text = message!(RevisionWasRaised { revision: version.revision, level: version.level });
+                self.record_change(&Object::Cluster, "policies 18.1", text);
+            }
+            _ => {}
+        }
+        Ok(Reply::Done)
+    }
+
+    pub(crate) fn check_upgrade(&self, action: u32) -> Result<(UpgradePath, UpgradeAction), Refused> {
         self.check_formed()?;
         let Some(action) = UpgradeAction::from_number(action) else {
             let (check, perform) = (UpgradeAction::Check as u32, UpgradeAction::Perform as u32);
@@ -63,20 +73,7 @@ impl Apply<'_> {
             return Err(Refused::new(Win32Code::ERROR_CLUSTER_UPGRADE_IN_PROGRESS, message)
                 .next("quorate cluster upgrade --clear"));
         }
-        let path = self.state.upgrade_path()?;
-        if let UpgradePath::NextLevel(version) = path {
-            self.state.check_names_are_free(version)?;
-        }
-        match (path, action) {
-            (UpgradePath::NextLevel(version), UpgradeAction::Perform) => self.raise_level(version),
-            (UpgradePath::SameLevel(version), UpgradeAction::Perform) if version != cluster.version => {
-                self.write_version(version, false);
-                let text = message!(RevisionWasRaised { revision: version.revision, level: version.level });
-                self.record_change(&Object::Cluster, "policies 18.1", text);
-            }
-            _ => {}
-        }
-        Ok(Reply::Done)
+        Ok((self.state.upgrade_path()?, action))
     }
 
     /// Marks the upgrade as complete, at the request of whoever started it (policies 18.12).
@@ -99,18 +96,7 @@ impl Apply<'_> {
         self.announce_upgrade(upgrade_flag::NODE_PREPARE);
         self.record_phase(3, "UpgradingComponents", message!(EveryNodeDecidesByLevel { version }));
         self.write_version(version, true);
-        self.write(|draft| {
-            write_security_level(draft, version)?;
-            write_built_in_types(draft, &(old.level + 1..=version.level))
-        });
-        if version.level == model::Feature::WatchdogFencing.since().level {
-            self.store_terminate_limits();
-        }
-        if version.level == model::Feature::PendingCopies.since().level {
-            // A copy may be waiting already.
-            self.dirty.extend(self.state.config.groups.keys().filter(|group| self.state.config.is_copy(**group)));
-        }
-        self.hasten_retries();
+        self.add_level(version.level);
         self.announce_upgrade(upgrade_flag::NODE_COMMIT);
         self.record_phase(4, "InstallingNewComponents", message!(DatabaseHasNewForm));
         self.announce_upgrade(upgrade_flag::NODE_POSTCOMMIT);
@@ -136,7 +122,7 @@ impl Apply<'_> {
         });
     }
 
-    fn write_version(&mut self, version: Version, in_progress: bool) {
+    pub(crate) fn write_version(&mut self, version: Version, in_progress: bool) {
         let root = Object::Cluster;
         self.write(|draft| {
             draft.set(&root, keys::FUNCTIONAL_LEVEL, Value::Dword(version.level.into()))?;
@@ -176,23 +162,6 @@ impl Apply<'_> {
 }
 
 impl State {
-    /// Keeps a command that older releases cannot decode out of the log until the cluster has reached its functional
-    /// level.
-    pub fn check_command_supported(&self, command: &LogCommand) -> Result<(), Refused> {
-        self.check_level(command.min_version())
-    }
-
-    /// Fails if the cluster has not reached version `since`.
-    pub fn check_level(&self, since: Version) -> Result<(), Refused> {
-        let version = self.version();
-        if since <= version || !self.is_formed() {
-            return Ok(());
-        }
-        let message = message!(NeedsLevel { since, version });
-        Err(Refused::new(Win32Code::ERROR_CLUSTER_INCOMPATIBLE_VERSIONS, message)
-            .next("quorate cluster upgrade --check"))
-    }
-
     pub fn supports(&self, feature: Feature) -> bool {
         self.version().supports(feature)
     }
@@ -200,6 +169,11 @@ impl State {
     /// Returns the version of the rules that the cluster runs at.
     pub fn version(&self) -> Version {
         self.config.cluster.version
+    }
+
+    /// Checks that such a program can apply further entries. Unlike running a state, it can at every earlier level.
+    pub fn check_readable(&self, program: VersionRange) -> Result<(), UnsupportedLevel> {
+        if self.version() < program.lowest { Ok(()) } else { self.check_runnable(program) }
     }
 
     /// Checks that a program which supports the versions `program` can run this state.

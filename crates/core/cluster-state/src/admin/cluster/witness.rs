@@ -8,7 +8,7 @@ use crate::next_command::resource_command;
 use crate::outcome::{Level, Reply};
 use crate::state::State;
 use api::keys::{self, Object};
-use model::{GroupId, Refused, ResourceId, Value, Version, Win32Code, fold, message};
+use model::{GroupId, Refused, ResourceId, Value, Win32Code, fold, message};
 use resource_schema::{CAN_BE_QUORUM, CLOUD_WITNESS, DISK_ID, PHYSICAL_DISK, SHARE_PATH, WITNESS_DISK};
 
 const RULE: &str = "policies 14";
@@ -73,7 +73,6 @@ impl Apply<'_> {
 
     /// Stores the measured witness latency, which affects the lease length.
     pub(crate) fn set_witness_latency(&mut self, ms: u32) -> Result<Reply, Refused> {
-        self.state.check_level(Version::THIRD)?;
         let before_ms = self.state.config.cluster.leases.near_ms;
         let mut draft = Draft::new(self.state);
         draft.change(&Object::Cluster, keys::WITNESS_LATENCY, (ms > 0).then_some(Value::Dword(ms)))?;

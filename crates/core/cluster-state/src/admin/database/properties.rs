@@ -11,7 +11,7 @@ use crate::state::State;
 use api::keys::{self, Object};
 use model::property::{self, Access, Property};
 use model::security::{Descriptor, access};
-use model::{Refused, ResourceId, ResourceState, Value, Version, Win32Code, message, near_name};
+use model::{Refused, ResourceId, ResourceState, Value, Win32Code, message, near_name};
 use resource_schema::ocf::{AgentName, RELOADABLE, can_reload};
 
 /// Common resource properties that the host reads when an attempt starts. A change takes effect at the next start.
@@ -65,8 +65,8 @@ impl State {
 
     fn check_common(&self, object: &Object, name: &str, value: Option<&Value>) -> Result<String, Refused> {
         let next = || self.suggest_properties(object, PropertyScope::Common);
-        let Some(row) = self.common_row(object, name) else {
-            let near = near_name(name, self.common_rows(object).map(|row| row.name));
+        let Some(row) = self.property_row(object, PropertyScope::Common, name) else {
+            let near = near_name(name, self.rows(object, PropertyScope::Common).map(|row| row.name));
             let suggestion = near.map(|near| message!(DidYouMeanProperty { near }));
             let message = message!(NoSuchProperty { kind: object.kind(), name: shorten(name), suggestion });
             return Err(Refused::new(Win32Code::ERROR_INVALID_PARAMETER, message).next(next()));
@@ -109,44 +109,48 @@ impl State {
             return Err(Refused::new(Win32Code::ERROR_INVALID_PARAMETER, message!(PropertyNeedsName)));
         }
         let next = || self.suggest_properties(object, PropertyScope::Private);
-        match self.private_row(object, name) {
+        match self.property_row(object, PropertyScope::Private, name) {
             Some(row) => check_row(row, value, next).map(|()| row.name.into()),
             // A user-defined property may have any type.
             None => Ok(name.into()),
         }
     }
 
-    /// Returns the object's common properties at the cluster's functional level. Older releases do not know later ones.
-    pub(crate) fn common_rows(&self, object: &Object) -> impl Iterator<Item = &'static Property> + use<> {
-        let level = u32::from(self.version().level);
-        property::table(object.kind()).iter().filter(move |row| row.level <= level)
+    /// Returns the properties that the object's kind (common) or type (private) defines.
+    pub(crate) fn rows(
+        &self,
+        object: &Object,
+        scope: PropertyScope,
+    ) -> impl Iterator<Item = &'static Property> + use<> {
+        let (table, is_known) = self.table(object, scope);
+        table.iter().filter(is_known)
     }
 
-    /// Looks up one of [`State::common_rows`] by name, ignoring case.
-    pub(crate) fn common_row(&self, object: &Object, name: &str) -> Option<&'static Property> {
-        property::find(property::table(object.kind()), name).filter(|row| row.level <= self.version().level.into())
+    /// Looks up one of [`State::rows`] by name, ignoring case.
+    pub(crate) fn property_row(&self, object: &Object, scope: PropertyScope, name: &str) -> Option<&'static Property> {
+        let (table, is_known) = self.table(object, scope);
+        property::find(table, name).filter(is_known)
     }
 
-    /// Returns the private properties that the object's type defines at the cluster's functional level. Later ones
-    /// count as user-defined, because that is how older releases treat them.
-    pub(crate) fn private_rows(&self, object: &Object) -> impl Iterator<Item = &'static Property> + use<> {
-        let level = u32::from(self.version().level);
-        self.private_table(object).iter().filter(move |row| row.level <= level)
+    fn table(
+        &self,
+        object: &Object,
+        scope: PropertyScope,
+    ) -> (&'static [Property], impl Fn(&&'static Property) -> bool + use<>) {
+        let (table, type_name) = match scope {
+            PropertyScope::Common => (property::table(object.kind()), None),
+            PropertyScope::Private => self.type_of(object).map_or((&[][..], None), |it| (it.private, Some(it.name))),
+        };
+        (table, self.config.old_logs.known_properties(object.kind(), type_name))
     }
 
-    /// Looks up one of [`State::private_rows`] by name, ignoring case.
-    pub(crate) fn private_row(&self, object: &Object, name: &str) -> Option<&'static Property> {
-        let row = property::find(self.private_table(object), name);
-        row.filter(|row| row.level <= self.version().level.into())
-    }
-
-    fn private_table(&self, object: &Object) -> &'static [Property] {
+    fn type_of(&self, object: &Object) -> Option<&'static resource_schema::BuiltInType> {
         let type_name = match object {
             Object::Resource(id) => self.config.resources.get(id).map(|resource| &resource.type_name),
             Object::ResourceType(name) => Some(name),
             _ => None,
         };
-        type_name.and_then(|name| self.config.built_in_type(name)).map_or(&[], |built_in| built_in.private)
+        type_name.and_then(|name| self.config.built_in_type(name))
     }
 
     fn reply_for_change(&self, object: &Object, scope: PropertyScope, changed: &[String]) -> Reply {
@@ -174,7 +178,8 @@ impl State {
     /// Returns whether all changed properties take effect while the resource is online. OCF agents and some built-in
     /// types support that.
     fn applies_while_online(&self, resource: ResourceId, changed: &[String]) -> bool {
-        let Some(config) = self.config.resources.get(&resource).filter(|_| self.version() >= Version::SECOND) else {
+        let Some(config) = self.config.resources.get(&resource).filter(|_| !self.config.old_logs.changes_need_restart)
+        else {
             return false;
         };
         match self.config.built_in_type(&config.type_name) {

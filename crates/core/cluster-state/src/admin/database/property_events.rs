@@ -7,9 +7,9 @@ use crate::state::State;
 use api::keys::Object;
 use model::Message;
 use model::message::{CountUnit, MessageKind, ToMessageArg};
-use model::property::{self, Property};
+use model::property::{self};
 use model::security::access::{self, AccessList};
-use model::{MessageArg, Value, Version, message};
+use model::{MessageArg, Value, message};
 
 /// Maximum number of characters shown of a value.
 const VALUE_SHOWN: usize = 60;
@@ -32,8 +32,6 @@ impl State {
         let describe = |change: &ChangedProperty| {
             let describe = |value: Option<&Value>| self.describe_value(object, scope, &change.name, value);
             let before = match &change.before {
-                // Functional level 1 does not report the previous value.
-                _ if self.version() < Version::SECOND => None,
                 Some(before) => describe(Some(before)),
                 None => {
                     let default = self.property_row(object, scope, &change.name).map(property::default_value);
@@ -87,14 +85,6 @@ impl State {
                 let has_default = scope == PropertyScope::Common || self.property_row(object, scope, name).is_some();
                 has_default.then(|| message!(ItsDefault).to_message_arg())
             }
-        }
-    }
-
-    /// Looks up the property's definition in the tables.
-    fn property_row(&self, object: &Object, scope: PropertyScope, name: &str) -> Option<&'static Property> {
-        match scope {
-            PropertyScope::Common => property::find(property::table(object.kind()), name),
-            PropertyScope::Private => self.private_row(object, name),
         }
     }
 }

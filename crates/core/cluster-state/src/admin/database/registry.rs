@@ -22,7 +22,7 @@ use api::keys::{self, Object, PathKind};
 use bytes::Bytes;
 use model::Message;
 use model::security::{self, Descriptor};
-use model::{Refused, Value, Version, Win32Code, fold, message};
+use model::{Refused, Value, Win32Code, fold, message};
 
 impl Apply<'_> {
     pub(crate) fn apply_registry(&mut self, command: &RegistryCommand) -> Result<Reply, Refused> {
@@ -188,7 +188,7 @@ impl State {
                 let message = message!(ValueIsNotChangedDirectly { value: shorten(name), key });
                 return Err(Refused::new(Win32Code::ERROR_ACCESS_DENIED, message).next(command));
             }
-            if self.common_row(&object, name).is_none() {
+            if self.property_row(&object, PropertyScope::Common, name).is_none() {
                 return Ok(ValueKind::Data);
             }
         }
@@ -319,8 +319,8 @@ impl State {
     /// For a structural value, returns the command that changes it (empty if there is none). Returns `None` for other
     /// values.
     fn command_for_structural_value(&self, object: &Object, name: &str) -> Option<String> {
-        if *object == Object::Cluster && self.version() >= Version::THIRD && fold::equals(name, keys::WITNESS_LATENCY) {
-            return Some(String::new());
+        if *object == Object::Cluster && fold::equals(name, keys::WITNESS_LATENCY) {
+            return (!self.config.old_logs.no_witness_latency).then(String::new);
         }
         // Value name, command verb, and the arguments after the object's name.
         let rows: &[(&str, &str, &str)] = match object {

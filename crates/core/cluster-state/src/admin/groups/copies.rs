@@ -204,7 +204,7 @@ impl CopyWriter<'_> {
         let overridden = overrides.iter().filter(|(name, value)| hive.value(&copy.path(), name) != value.as_ref());
         for (name, value) in inherited.map(|value| (value.name, value.after.cloned())).chain(overridden.cloned()) {
             // Watchers learn of a new object as a whole, not property by property.
-            match is_new || state.common_row(original, name).is_none() {
+            match is_new || state.property_row(original, PropertyScope::Common, name).is_none() {
                 true => self.draft.change(copy, name, value)?,
                 false => self.draft.change_property(copy, PropertyScope::Common, name, value)?,
             }
@@ -212,7 +212,10 @@ impl CopyWriter<'_> {
         let parameters = copy.parameters_path();
         for value in diff_values(hive.key(&parameters), hive.key(&original.parameters_path())) {
             // Read-only properties are what the running copy has reported.
-            if state.private_row(original, value.name).is_some_and(|row| row.access == Access::ReadOnly) {
+            if state
+                .property_row(original, PropertyScope::Private, value.name)
+                .is_some_and(|row| row.access == Access::ReadOnly)
+            {
                 continue;
             }
             self.draft.create_key(&parameters)?;

@@ -114,6 +114,6 @@ impl State {
         let resource = self.config.resource(id);
         self.config.built_in_type(&resource.type_name).is_none_or(|built_in| built_in.can_be_copied)
             && resource.of_type.characteristics & SINGLE_CLUSTER_INSTANCE == 0
-            && self.leftover_at(id, self.version()) != Leftover::Exclusive
+            && self.leftover(id) != Leftover::Exclusive
     }
 }

@@ -11,7 +11,7 @@ use crate::notifications::{group_flag, object_type, resource_flag, text_buffer};
 use crate::outcome::{Level, Notification, Reply};
 use crate::state::State;
 use api::keys::{self, Object};
-use model::{GroupId, Refused, ResourceId, ResourceState, Value, Version, Win32Code, message};
+use model::{GroupId, Refused, ResourceId, ResourceState, Value, Win32Code, message};
 
 impl Apply<'_> {
     pub(crate) fn delete_group(&mut self, group: &str, force: bool) -> Result<Reply, Refused> {
@@ -24,15 +24,8 @@ impl Apply<'_> {
         }
         if !config.resources.is_empty() && !force {
             let (group, resources) = (&config.name, resource_count_text(config.resources.len()));
-            // Functional level 1 must keep its original reply, which older releases also store.
-            let (message, next) = match self.state.version() < Version::SECOND {
-                true => (
-                    message!(GroupHoldsResources { group, resources }),
-                    format!("{} --force", group_command("delete", group)),
-                ),
-                false => (message!(GroupIsNotEmpty { group, resources }), group_command("show", group)),
-            };
-            return Err(Refused::new(Win32Code::ERROR_DIR_NOT_EMPTY, message).next(next));
+            let message = message!(GroupIsNotEmpty { group, resources });
+            return Err(Refused::new(Win32Code::ERROR_DIR_NOT_EMPTY, message).next(group_command("show", group)));
         }
         self.state.check_not_moving(id)?;
         config.resources.iter().try_for_each(|resource| self.state.check_nodes_up_for_delete(*resource))?;

@@ -10,11 +10,10 @@ use crate::runtime::storage::shared_volumes::is_valid_volume_name;
 use crate::state::State;
 use api::keys::{self, Object};
 use model::group_type::SHARED_VOLUME;
-use model::{GroupId, NodeId, NodeState, Refused, ResourceId, Value, Version, Win32Code, message, name};
+use model::{GroupId, NodeId, NodeState, Refused, ResourceId, Value, Win32Code, message, name};
 
-/// CLUSGROUP_TYPE values reserved for the cluster itself. The shared volume type is reserved only at functional
-/// level 1.
-const RESERVED_TYPES: &[u32] = &[1, 2, 4, 5];
+/// CLUSGROUP_TYPE values reserved for the cluster itself.
+const RESERVED_TYPES: &[u32] = &[1, 2, 5];
 
 impl Apply<'_> {
     pub(crate) fn create_group(
@@ -26,12 +25,11 @@ impl Apply<'_> {
     ) -> Result<Reply, Refused> {
         self.check_formed()?;
         name::check_group_name(name)?;
-        let is_volume = group_type == SHARED_VOLUME && self.state.version() >= Version::SECOND;
-        if is_volume && !is_valid_volume_name(name) {
+        if group_type == SHARED_VOLUME && !is_valid_volume_name(name) {
             let message = message!(NoNameOfVolume { name });
             return Err(Refused::new(Win32Code::ERROR_INVALID_NAME, message));
         }
-        if RESERVED_TYPES.contains(&group_type) && !is_volume {
+        if RESERVED_TYPES.contains(&group_type) {
             let message = message!(GroupTypeIsReserved { group_type });
             return Err(Refused::new(Win32Code::ERROR_INVALID_PARAMETER, message));
         }

@@ -1,26 +1,22 @@
-//! Registers the built-in resource types: at cluster creation for the initial functional level, and on upgrade for
-//! later levels.
+//! Registers the built-in resource types.
 
 use crate::admin::draft::Draft;
 use crate::config::Config;
 use api::keys::{self, Object};
 use model::{ObjectKind, Refused, Value, property};
 use resource_schema::{BUILT_IN_TYPES, BuiltInType};
-use std::ops::RangeInclusive;
 
 impl Config {
-    /// Looks up a built-in type that exists at the cluster's functional level. A type from a later level counts as
-    /// user-defined, because that is how older releases treat it.
     pub fn built_in_type(&self, name: &str) -> Option<&'static BuiltInType> {
-        resource_schema::find(name).filter(|built_in| built_in.level <= self.cluster.version.level)
+        resource_schema::find(name).filter(|built_in| self.old_logs.knows_type(built_in.name))
     }
 }
 
-/// Registers the types introduced at `levels`. A user-defined type with the same name becomes the built-in one.
-pub(crate) fn write_built_in_types(draft: &mut Draft, levels: &RangeInclusive<u16>) -> Result<(), Refused> {
+/// Registers the chosen types. A user-defined type with the same name becomes the built-in one.
+pub(crate) fn write_built_in_types(draft: &mut Draft, is_chosen: impl Fn(&str) -> bool) -> Result<(), Refused> {
     BUILT_IN_TYPES
         .iter()
-        .filter(|built_in| levels.contains(&built_in.level))
+        .filter(|built_in| is_chosen(built_in.name))
         .try_for_each(|built_in| write_type(draft, built_in))
 }
 
@@ -40,24 +36,4 @@ fn write_type(draft: &mut Draft, built_in: &BuiltInType) -> Result<(), Refused> 
         }
     }
     Ok(())
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-    use crate::State;
-    use model::Version;
-
-    #[test]
-    fn types_are_registered_at_their_level() {
-        let written = |levels| {
-            let mut draft = Draft::new(&State::empty());
-            write_built_in_types(&mut draft, &levels).expect("the hive takes the types");
-            draft.touched().len()
-        };
-        let first_level_count = BUILT_IN_TYPES.iter().filter(|built_in| built_in.level == Version::FIRST.level).count();
-        assert_eq!(written(1..=1), first_level_count);
-        assert_eq!(written(1..=u16::MAX), BUILT_IN_TYPES.len());
-        assert_eq!(written(std::ops::RangeInclusive::new(2, 1)), 0);
-    }
 }

@@ -8,7 +8,7 @@ use crate::outcome::Reply;
 use crate::state::State;
 use api::keys::{self, Object};
 use model::dependency::{self, Expression};
-use model::{GroupId, Refused, ResourceId, ResourceState, Value, Version, Win32Code, message, shell_word};
+use model::{GroupId, Refused, ResourceId, ResourceState, Value, Win32Code, message, shell_word};
 use std::collections::{BTreeMap, BTreeSet};
 
 /// Maximum number of edges on any path through a dependency tree.
@@ -192,12 +192,11 @@ impl State {
         for provider in desired.providers() {
             let provider = self.config.resource(*provider);
             if provider.id == id {
-                // The shortest possible cycle. Functional level 1 reports it as an invalid parameter.
-                let code = match self.config.cluster.version >= Version::SECOND {
-                    true => Win32Code::ERROR_CIRCULAR_DEPENDENCY,
-                    false => Win32Code::ERROR_INVALID_PARAMETER,
-                };
-                return Err(Refused::new(code, message!(DependsOnItself { resource: dependent.name })));
+                // The shortest possible cycle.
+                return Err(Refused::new(
+                    Win32Code::ERROR_CIRCULAR_DEPENDENCY,
+                    message!(DependsOnItself { resource: dependent.name }),
+                ));
             }
             if provider.group != dependent.group {
                 let message = message!(DependencyAcrossGroups {

@@ -9,7 +9,7 @@ use resource_schema::{DNS_RECORDS, NETWORK_NAME};
 
 impl State {
     /// Queues the resource's DNS records for removal. Call it before removing the resource from the draft. Writes
-    /// nothing if there are no records, which is always so at functional level 1.
+    /// nothing if there are no records.
     pub(crate) fn queue_dns_cleanup(&self, draft: &mut Draft, id: ResourceId) {
         let config = self.config.resource(id);
         if let Some(records @ Value::MultiSz(names)) = self.explicit_private(id, DNS_RECORDS)

@@ -5,7 +5,7 @@ use crate::apply::Apply;
 use crate::outcome::{Level, Reply};
 use crate::state::State;
 use api::keys::Object;
-use model::{Feature, GroupId, NodeId, Refused, Win32Code, message};
+use model::{GroupId, NodeId, Refused, Win32Code, message};
 
 impl Apply<'_> {
     /// Marks all nodes as stopping in a single entry, so that no group fails over to a node that is about to stop.
@@ -43,7 +43,7 @@ impl State {
     pub(crate) fn check_not_stopping_for_shutdown(&self, group: GroupId) -> Result<(), Refused> {
         let mut instances = self.config.copies_of(group).chain([(self.group(group).owner, group)]);
         match instances.find(|(node, id)| self.is_shut_down(*node) && self.group_may_be_running(*id)) {
-            Some((node, id)) if self.supports(Feature::OrderedShutdown) => self.check_can_run(id, node, true),
+            Some((node, id)) if !self.config.old_logs.online_during_shutdown => self.check_can_run(id, node, true),
             _ => Ok(()),
         }
     }

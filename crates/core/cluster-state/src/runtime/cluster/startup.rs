@@ -18,7 +18,7 @@ use crate::state::State;
 use api::keys::Object;
 use model::Message;
 use model::message::CountUnit;
-use model::{ClusterTime, GroupId, GroupState, Guid, NodeId, NodeState, ResourceId, Version, message};
+use model::{ClusterTime, GroupId, GroupState, Guid, NodeId, NodeState, ResourceId, message};
 use std::cmp::Reverse;
 
 /// Maximum time for which one priority level blocks the lower ones. Equals the default PendingTimeout (policies 8.11).
@@ -115,7 +115,7 @@ impl Apply<'_> {
     /// Starts the cluster when its first node joins: every group is brought to its persistent state, unless it may not
     /// start automatically (policies 8).
     pub(crate) fn start_cluster(&mut self, first: NodeId, options: StartOptions) {
-        let is_recovery = options.lost_lease && self.state.version() >= Version::THIRD;
+        let is_recovery = options.lost_lease;
         let wait_ms = self.state.preferred_wait_ms(is_recovery);
         let until = (wait_ms > 0).then(|| self.state.time.plus_ms(wait_ms));
         self.set_startup(Startup { preferred_until: until, is_recovery, ..Startup::default() });
@@ -454,7 +454,7 @@ impl State {
     /// Returns how long groups wait for a preferred node.
     fn preferred_wait_ms(&self, is_recovery: bool) -> u64 {
         // Forced quorum means that the other nodes will not come back.
-        if self.config.cluster.forced_quorum && self.version() >= Version::THIRD {
+        if self.config.cluster.forced_quorum && !self.config.old_logs.waits_after_forced_quorum {
             return 0;
         }
         let wait_ms = u64::from(self.config.cluster.group_wait_delay_s) * 1_000;

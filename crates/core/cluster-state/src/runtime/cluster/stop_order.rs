@@ -6,7 +6,7 @@ use crate::outcome::Level;
 use crate::runtime::Provider;
 use crate::runtime::events::{name_of_group, name_of_node};
 use crate::state::State;
-use model::{Feature, GroupId, NodeId, ResourceState, message};
+use model::{GroupId, NodeId, ResourceState, message};
 use std::collections::BTreeSet;
 
 /// Nodes that are stopped together get their signals within this time.
@@ -18,8 +18,7 @@ impl Apply<'_> {
     pub(crate) fn delay_providers_of(&mut self, node: NodeId) {
         let state = &*self.state;
         let is_needed = |id: &GroupId| state.is_volume_group(*id) || state.config.is_provider(*id);
-        let providers =
-            state.groups_to_stop(node).filter(|id| state.supports(Feature::OrderedShutdown) && is_needed(id));
+        let providers = state.groups_to_stop(node).filter(is_needed);
         let at = state.time.plus_ms(SIMULTANEOUS_MS);
         for id in Vec::from_iter(providers) {
             self.change_group(id, |group| (group.leave_at, group.grace_steps_left) = (Some(at), 0));
@@ -49,24 +48,20 @@ impl State {
     /// Returns whether the node is stopping, and has moved away all that it can.
     pub(crate) fn is_going_offline(&self, node: NodeId) -> bool {
         self.is_about_to_stop(node)
-            && self.supports(Feature::OrderedShutdown)
+            && !self.config.old_logs.host_stops_groups
             && (self.draining(node).is_none() || !self.another_accepts_groups(node))
     }
 
     /// Returns whether a service that has announced its stop has nothing left to wait for. It stays for other stopping
     /// nodes that may need its vote.
     pub fn is_ready_to_stop(&self, node: NodeId) -> bool {
-        if !self.supports(Feature::OrderedShutdown) {
-            return self.is_shut_down(node) || self.is_about_to_stop(node) && self.draining(node).is_none();
-        }
         self.has_gone_offline(node) && !self.is_needed_by_stopping_node(node)
     }
 
     /// Returns whether another node is still stopping its groups, and the nodes that stay are no majority for it.
     pub fn is_needed_by_stopping_node(&self, node: NodeId) -> bool {
         let mut others = self.runtime.nodes.keys().copied().filter(|other| *other != node);
-        self.supports(Feature::OrderedShutdown)
-            && 2 * self.staying_nodes().count() <= self.runtime.nodes.len()
+        2 * self.staying_nodes().count() <= self.runtime.nodes.len()
             && others.any(|other| self.is_about_to_stop(other) && !self.has_gone_offline(other))
     }
 
@@ -87,9 +82,7 @@ impl State {
 
     /// Returns whether stopping nodes wait until their votes have moved to the nodes for which `stays` is true.
     pub fn moves_votes_on_stop(&self, stays: impl Fn(NodeId) -> bool) -> bool {
-        // Leaders of earlier releases move no votes to the last node.
-        self.supports(Feature::OrderedShutdown)
-            && self.config.cluster.dynamic_quorum
+        self.config.cluster.dynamic_quorum
             && self.config.nodes.values().any(|node| node.may_vote && stays(node.id))
             && self.has_workload()
     }

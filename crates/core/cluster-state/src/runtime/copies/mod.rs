@@ -16,7 +16,7 @@ use crate::apply::Apply;
 use crate::config::GroupKind;
 use crate::injected_faults::injected;
 use crate::state::State;
-use model::{Feature, GroupId, GroupState, NodeId, ResourceState};
+use model::{GroupId, GroupState, NodeId, ResourceState};
 
 impl Apply<'_> {
     pub(super) fn reconcile_template(&mut self, template: GroupId) {
@@ -60,7 +60,7 @@ impl Apply<'_> {
             steps.stop.clear();
         }
         self.announce_steps(group, steps);
-        let is_deferred = *steps != due && self.state.supports(Feature::PendingCopies);
+        let is_deferred = *steps != due && !self.state.config.old_logs.no_pending_copies;
         if self.state.group(group).has_deferred_steps != is_deferred {
             self.change_group(group, |copy| copy.has_deferred_steps = is_deferred);
         }

@@ -6,7 +6,7 @@ use crate::runtime::events::{name_of_node, name_of_resource};
 use crate::runtime::health_gate::{Verdict, Workloads};
 use crate::runtime::{HealthGate, Hold, ResourceRuntime};
 use crate::state::State;
-use model::{ClusterTime, Feature, GroupId, GroupState, NodeId, Refused, ResourceId, ResourceState, message};
+use model::{ClusterTime, GroupId, GroupState, NodeId, Refused, ResourceId, ResourceState, message};
 
 const RULE: &str = "policies 33.9";
 /// How long a restarted copy has to run without a failure before the next one is restarted.
@@ -78,7 +78,7 @@ impl Apply<'_> {
                     let gate = self.state.new_restart_gate(template, node);
                     return self.change_resource(copy, |copy| {
                         copy.hold = Some(Hold::Restarting);
-                        copy.restart_gate = gate;
+                        copy.restart_gate = Some(gate);
                     });
                 }
                 // It has stopped meanwhile, and starts afresh anyway.
@@ -131,10 +131,9 @@ impl ResourceRuntime {
 
 impl State {
     /// The checks that matter are those of the groups that use the copies.
-    fn new_restart_gate(&self, template: GroupId, node: NodeId) -> Option<Box<HealthGate>> {
+    fn new_restart_gate(&self, template: GroupId, node: NodeId) -> Box<HealthGate> {
         let checks = self.passing_checks(node, self.config.template_dependents(template).into_iter().chain([template]));
-        let gate = HealthGate { started: self.time, checks, ..HealthGate::default() };
-        self.supports(Feature::RestartHealthGate).then(|| Box::new(gate))
+        Box::new(HealthGate { started: self.time, checks, ..HealthGate::default() })
     }
 
     fn stays_online(&self, id: ResourceId) -> bool {

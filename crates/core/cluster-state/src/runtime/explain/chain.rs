@@ -1,7 +1,7 @@
 //! Builds the causal chain that led to an event, as far back as events are retained.
 //!
-//! The arguments of an event name its cause, and its predecessor is the latest earlier event about that cause. Events
-//! recorded at functional level 1 are plain text without arguments, so a chain ends there.
+//! The arguments of an event name its cause, and its predecessor is the latest earlier event about that cause. A
+//! chain ends at an event that is stored as plain text, without arguments.
 
 use crate::outcome::{Event, Level, ObjectKind};
 use crate::state::State;

@@ -37,10 +37,7 @@ impl State {
         let Some(runtime) = self.runtime.nodes.get(&id) else { return Vec::new() };
         let mut found = Vec::new();
         if runtime.quarantine.is_some() {
-            let text = match self.is_kept_out_by_quarantine(id) {
-                true => "It is quarantined and may not join, because its service failed repeatedly.",
-                false => "It is quarantined after repeated failures, and gets only groups that no other node can run.",
-            };
+            let text = "It is quarantined after repeated failures, and gets only groups that no other node can run.";
             found.push(Statement::new(text).with_rule("policies 13.5").next(node_command("clear-quarantine", &name)));
         }
         if runtime.isolated().is_some() {
@@ -114,8 +111,7 @@ impl State {
             Statement::new("Its quarantine ends.").with_rule("policies 13.6").due_in(until.since_ms(self.time))
         });
         let drained = self.runtime.groups.values().filter(|group| group.drained_from == Some(id)).count();
-        let may_join =
-            runtime.incarnation.is_none() && !self.is_kept_out_by_quarantine(id) && runtime.unterminated.is_empty();
+        let may_join = runtime.incarnation.is_none() && runtime.unterminated.is_empty();
         let joins = may_join.then(|| {
             Statement::new(
                 "It joins automatically once its service is running: run `systemctl start quorate` there; `journalctl -u quorate` shows why it stopped. If it is running, `quorate validate` checks its connections and its disk.",

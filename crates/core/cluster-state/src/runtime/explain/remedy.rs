@@ -78,9 +78,6 @@ impl State {
     /// Returns a command that lets the node accept the group, or shows why it cannot.
     pub(super) fn remedy_for_node(&self, node: NodeId, obstacle: &Unsuitable) -> String {
         let remedy = match obstacle {
-            Unsuitable::Down if self.is_kept_out_by_quarantine(node) => {
-                Some(node_command("clear-quarantine", &self.node_name(node)))
-            }
             Unsuitable::Down | Unsuitable::Stopping => Some(self.explain_node_command(node)),
             Unsuitable::Paused => self.suggest_resume(node),
             Unsuitable::NotPossibleOwner(resource) => self.suggest_add_owner(resource, node),
@@ -124,7 +121,7 @@ impl State {
         let effort = |node: NodeId, obstacle: &Unsuitable| match obstacle {
             _ if self.not_possible_owner(group, node).is_some() => 5,
             Unsuitable::Paused => 0,
-            Unsuitable::Down if self.is_kept_out_by_quarantine(node) => 1,
+
             Unsuitable::Down | Unsuitable::Stopping => 4,
             Unsuitable::LacksCapacity { .. } => 3,
             _ => 2,

@@ -3,7 +3,7 @@
 use super::Statement;
 use crate::runtime::replicas::RoleKind;
 use crate::state::State;
-use model::{Feature, GroupId, shell_word};
+use model::{GroupId, shell_word};
 use replication::streaming::Election;
 use replication::{Obstacle, Record};
 
@@ -19,7 +19,7 @@ impl State {
         );
         let Some((best, wal)) = record.most_advanced() else {
             let foreign = record.replicas.keys().find(|node| record.reported_wal(**node).is_some());
-            let node = self.node_list([*foreign.filter(|_| self.supports(Feature::ReplicaDetails))?]);
+            let node = self.node_list([*foreign?]);
             let text =
                 format!("The data on {node} is not that of the last primary. It can be accepted as the database.");
             return Some(

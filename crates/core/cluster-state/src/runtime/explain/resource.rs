@@ -9,7 +9,7 @@ use crate::runtime::{Recovery, ResourceRuntime};
 use crate::state::State;
 use api::keys::Object;
 use model::message::MessageKind;
-use model::{Feature, ResourceId, ResourceState, Win32Code};
+use model::{ResourceId, ResourceState, Win32Code};
 
 impl State {
     pub(super) fn explain_resource(&self, id: ResourceId) -> Explanation {
@@ -154,7 +154,7 @@ impl State {
     fn why_no_backoff(&self, config: &ResourceConfig) -> String {
         let limits = self.retry_limits(config);
         match limits.as_slice() {
-            _ if !self.supports(Feature::RetryBackoff) || self.unmet_precondition(config).is_some() => String::new(),
+            _ if self.unmet_precondition(config).is_some() => String::new(),
             _ if !self.config.cluster.retry_backoff => ", and no sooner because the cluster's RetryBackoff is 0".into(),
             [] => String::new(),
             [only] => format!(", and no sooner because {only} is set"),

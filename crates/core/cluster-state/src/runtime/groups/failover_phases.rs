@@ -3,7 +3,7 @@
 use crate::apply::Apply;
 use crate::command::ReportAges;
 use crate::state::State;
-use model::{ClusterTime, Feature, GroupId, NodeId, ResourceId};
+use model::{ClusterTime, GroupId, NodeId, ResourceId};
 
 /// A start counts as a takeover for this long after the first phase of a failover or move.
 const TAKEOVER_MS: u64 = 3_000;
@@ -124,7 +124,7 @@ impl State {
         let (silent_ms, normal_ms) = (u64::from(silent_ms), self.runtime.lease.current_ms);
         // The leader does not wait out a hand-over's lease if the node has confirmed a normal one since.
         let longest_ms = self.runtime.nodes[&node].longest_lease_ms(normal_ms);
-        let has_waited_longest = self.supports(Feature::HandOverTiming) && silent_ms >= longest_ms;
+        let has_waited_longest = !self.config.old_logs.times_normal_lease && silent_ms >= longest_ms;
         let lease_ms = if has_waited_longest { longest_ms } else { normal_ms };
         let last_contact = ClusterTime(self.time.0.saturating_sub(silent_ms));
         (silent_ms > 0).then(|| Silence { last_contact, lease_end: last_contact.plus_ms(lease_ms) })

@@ -8,7 +8,7 @@ use crate::outcome::{Level, Reply};
 use crate::runtime::MoveCause;
 use crate::runtime::events::{name_of_group, name_of_node};
 use crate::state::State;
-use model::{Feature, GroupId, Message, NodeId, Refused, ResourceState, message};
+use model::{GroupId, Message, NodeId, Refused, ResourceState, message};
 
 impl Apply<'_> {
     pub(crate) fn record_hook_failure(&mut self, failure: &HookFailure) -> Result<Reply, Refused> {
@@ -46,11 +46,10 @@ impl State {
     }
 
     pub(super) fn leaves_after_fault(&self, group: GroupId, why: MoveCause) -> bool {
-        self.supports(Feature::FaultHistory)
-            && match why {
-                MoveCause::ResourceFailed(_) | MoveCause::Returning(_) | MoveCause::CutOff(_) => true,
-                MoveCause::Unhealthy => self.has_fault(group, self.group(group).owner) == Some(true),
-                _ => false,
-            }
+        match why {
+            MoveCause::ResourceFailed(_) | MoveCause::Returning(_) | MoveCause::CutOff(_) => true,
+            MoveCause::Unhealthy => self.has_fault(group, self.group(group).owner) == Some(true),
+            _ => false,
+        }
     }
 }

@@ -17,9 +17,7 @@ use crate::runtime::nodes::lifecycle::no_such_node;
 use crate::state::State;
 use model::Message;
 use model::release::TERMINATE_TIMEOUT;
-use model::{
-    ClusterTime, Epoch, GroupId, Incarnation, NOT_RELEASED, NodeId, Refused, ResourceId, Version, Win32Code, message,
-};
+use model::{ClusterTime, Epoch, GroupId, Incarnation, NOT_RELEASED, NodeId, Refused, ResourceId, Win32Code, message};
 use resource_schema::ocf::AgentName;
 use resource_schema::{Leftover, ResourceSettings};
 
@@ -151,7 +149,7 @@ impl State {
 
     fn wait_without_watchdog(&self, group: GroupId, released: Option<&[(GroupId, Epoch)]>) -> Option<LeftoverWait> {
         // A copy starts again only on its own node, whose host cleans up first.
-        if self.config.cluster.version < Version::SECOND || self.config.is_copy(group) {
+        if self.config.is_copy(group) {
             return None;
         }
         let node = self.group(group).owner;
@@ -214,18 +212,14 @@ impl State {
         if self.leftover(resource) == Leftover::Fenced { 0 } else { self.terminate_limit_ms(resource) }
     }
 
-    pub(crate) fn leftover(&self, resource: ResourceId) -> Leftover {
-        self.leftover_at(resource, self.version())
-    }
-
-    /// Returns what the resource may leave behind under the rules of a functional level.
-    pub fn leftover_at(&self, resource: ResourceId, version: Version) -> Leftover {
+    pub fn leftover(&self, resource: ResourceId) -> Leftover {
         let config = self.config.resource(resource);
         if !config.of_type.starts_elsewhere {
             return Leftover::Nothing;
         }
         let property = |name: &str| self.explicit_private(resource, name);
-        ResourceSettings { type_name: &config.type_name, level: version.level.into(), property: &property }.leftover()
+        let settings = ResourceSettings { type_name: &config.type_name, property: &property };
+        self.config.old_logs.leftover(&settings).unwrap_or_else(|| settings.leftover())
     }
 
     /// Returns whether any group must wait more than `ms` for leftovers on the node.

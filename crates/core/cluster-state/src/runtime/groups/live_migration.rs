@@ -11,8 +11,8 @@ use crate::runtime::events::{name_of_group, name_of_node, name_of_resource};
 use crate::runtime::placement::Unsuitable;
 use crate::state::State;
 use model::{
-    Attempt, Epoch, Feature, GroupId, Incarnation, Message, NodeId, Refused, ResourceId, ResourceState, Value, Version,
-    Win32Code, message,
+    Attempt, Epoch, GroupId, Incarnation, Message, NodeId, Refused, ResourceId, ResourceState, Value, Win32Code,
+    message,
 };
 use resource_schema::types::libvirt_domain::{DOMAIN_XML, SNAPSHOTS};
 use resource_schema::types::physical_disk::{LOGICAL_VOLUMES, LUKS_PASSPHRASE, MOUNT_POINTS};
@@ -158,7 +158,7 @@ impl Apply<'_> {
     /// Discards each machine of the group that was handed over and cannot resume soon (policies 31.7). Its disks may be
     /// changed while it waits, and its memory would not match them any more.
     pub(crate) fn discard_stranded_migrations(&mut self, group: GroupId) {
-        if self.state.runtime.migrations.is_empty() || self.state.version() < Version::THIRD {
+        if self.state.runtime.migrations.is_empty() || self.state.config.old_logs.keeps_stranded_migrations {
             return;
         }
         for resource in self.state.resources_of(group).to_vec() {
@@ -170,7 +170,7 @@ impl Apply<'_> {
 
     /// Ends the resource's migration, with an event if its memory was waiting on the target (policies 31.7).
     fn discard_migration(&mut self, resource: ResourceId) {
-        let waiting = self.state.waiting_migration(resource).filter(|_| self.state.version() >= Version::THIRD);
+        let waiting = self.state.waiting_migration(resource);
         self.forget_migration(resource);
         if let Some(migration) = waiting {
             let (name, to) = (name_of_resource(self.state, resource), name_of_node(self.state, migration.to));
@@ -192,7 +192,7 @@ impl State {
     /// restart.
     fn may_stay(&self, machine: ResourceId, cause: MoveCause) -> bool {
         let group = self.config.resource(machine).group;
-        self.supports(Feature::MigrationChecks)
+        !self.config.old_logs.restarts_after_failed_migration
             && !self.is_about_to_stop(self.group(group).owner)
             && (cause != MoveCause::Unhealthy || self.owner_health(group).is_fit())
             && !self.private_sz(machine, DOMAIN_XML).is_some_and(|xml| xml.contains("</tpm>"))
@@ -208,7 +208,7 @@ impl State {
     /// Returns whether nodes report what they lack for this resource, along with their missing volumes.
     pub fn has_reported_requirements(&self, resource: ResourceId) -> bool {
         let known = self.config.resources.get(&resource).and_then(|it| resource_schema::find(&it.type_name));
-        self.supports(Feature::MigrationChecks) && known.is_some_and(|known| known.migrates)
+        known.is_some_and(|known| known.migrates)
     }
 
     /// Returns what a node lacks for a machine of the group that can keep running where it is (policies 31.9). A script
@@ -228,10 +228,9 @@ impl State {
     /// Returns whether the resource can be live-migrated. It cannot if it depends on storage of its group that the
     /// target cannot open while the source owns it.
     fn can_migrate(&self, resource: ResourceId, why: MoveCause) -> bool {
-        let type_of = |id: ResourceId| resource_schema::find(&self.config.resource(id).type_name);
+        let type_of = |id: ResourceId| self.config.built_in_type(&self.config.resource(id).type_name);
         let is_storage = |id: ResourceId| type_of(id).is_some_and(|known| known.class == ResourceClass::Storage);
-        self.version() >= Version::SECOND
-            && (why.is_on_request() || why == MoveCause::Unhealthy)
+        (why.is_on_request() || why == MoveCause::Unhealthy)
             && self.resource(resource).state == ResourceState::Online
             && type_of(resource).is_some_and(|known| known.migrates)
             && self.with_providers(resource).into_iter().all(|id| !is_storage(id) || self.is_bare_disk(id))
@@ -245,7 +244,7 @@ impl State {
             Some(Value::Sz(text) | Value::ExpandSz(text)) => !text.trim().is_empty(),
             _ => false,
         };
-        self.version() >= Version::THIRD
+        !self.config.old_logs.no_bare_disks
             && model::fold::equals(&self.config.resource(resource).type_name, PHYSICAL_DISK)
             && ![MOUNT_POINTS, LOGICAL_VOLUMES, LUKS_PASSPHRASE].into_iter().any(is_set)
     }
@@ -318,10 +317,10 @@ impl State {
             let (migration, runtime) = (self.runtime.migrations.get(resource), self.resource(*resource));
             match migration.filter(|migration| migration.attempt == runtime.attempt).map(|migration| migration.stage) {
                 // The machine may be on its target already while its dependents still stop.
-                Some(SwitchingOver | Copied) if self.supports(Feature::MigrationChecks) => {
-                    self.migration(*resource).is_some()
+                Some(Copied) if self.config.old_logs.cancels_after_copy => {
+                    runtime.state == ResourceState::OfflinePending
                 }
-                Some(Copied) => runtime.state == ResourceState::OfflinePending,
+                Some(SwitchingOver | Copied) => self.migration(*resource).is_some(),
                 stage => stage == Some(HandedOver),
             }
         };

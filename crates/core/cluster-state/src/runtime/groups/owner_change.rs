@@ -12,7 +12,7 @@ use crate::runtime::placement::{Placement, PlacementTrigger, Unsuitable};
 use crate::state::State;
 use imbl::Vector;
 use model::flags::MoveFlags;
-use model::{Attempt, Epoch, Feature, GroupId, Message, NodeId, NodeState, ResourceId, ResourceState, message};
+use model::{Attempt, Epoch, GroupId, Message, NodeId, NodeState, ResourceId, ResourceState, message};
 
 /// Rejected candidate nodes, each with the reason.
 type RejectedNodes = Vec<(NodeId, Message)>;
@@ -425,7 +425,7 @@ impl State {
             let is_free = resource.recovery == Recovery::Free && !self.ignores_failures(*id);
             is_free && (resource.state != ResourceState::Failed || self.may_move_for(self.config.resource(*id)))
         };
-        self.supports(Feature::RetryBackoff)
+        !self.config.old_logs.strands_on_paused_owner
             && !self.group_may_be_running(group)
             && self.group_desired_online(group)
             && self.check_group_may_move(group).and_then(|()| self.check_may_be_moved(group)).is_ok()

@@ -13,7 +13,7 @@ use crate::state::State;
 use imbl::Vector;
 use model::Message;
 use model::flags::{MoveFlags, OfflineGroupFlags, OnlineGroupFlags};
-use model::{GroupId, NodeId, Refused, ResourceId, ResourceState, Version, Win32Code, message};
+use model::{GroupId, NodeId, Refused, ResourceId, ResourceState, Win32Code, message};
 
 impl Apply<'_> {
     /// Brings all resources of the group online, providers first, on `node` if given. Refuses with 87, 5012, 5023,
@@ -214,9 +214,7 @@ impl State {
 
     /// Suggests moving the group if that is possible now, else returns `fallback`.
     pub(crate) fn suggest_move_or(&self, group: GroupId, fallback: String) -> String {
-        let can_move = || self.check_group_may_move(group).is_ok() && self.choose_target(group, false).is_ok();
-        // Level 1 releases always store this suggestion with the reply.
-        if self.version() < Version::SECOND || can_move() {
+        if self.check_group_may_move(group).is_ok() && self.choose_target(group, false).is_ok() {
             group_command("move", &self.config.group(group).name)
         } else {
             fallback

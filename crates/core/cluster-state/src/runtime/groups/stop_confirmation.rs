@@ -8,7 +8,7 @@ use crate::outcome::Reply;
 use crate::runtime::Timer;
 use crate::runtime::events::name_of_node;
 use crate::state::State;
-use model::{ClusterTime, Epoch, Feature, GroupId, NOT_RELEASED, NodeId, Refused, ResourceId, message};
+use model::{ClusterTime, Epoch, GroupId, NOT_RELEASED, NodeId, Refused, ResourceId, message};
 use std::collections::BTreeSet;
 
 impl Apply<'_> {
@@ -18,20 +18,19 @@ impl Apply<'_> {
         let mut waiting = self.state.groups_with_leftovers_on(node);
         let failed = BTreeSet::from_iter(released.iter().filter(|(_, epoch)| *epoch == NOT_RELEASED).map(|it| it.0));
         if failed.is_empty() {
-            // A group that is not listed has never run under this host, but may have under one that it has replaced. Both
-            // old and new hosts terminate such a group, but only a new one lists it if that fails.
-            if self.state.host_of(node).is_none_or(|host| host.version < Feature::StopConfirmation.since()) {
+            // A group that is not listed has never run under this host, but may have under one that it has replaced. The
+            // host terminates such a group too, and lists it if that fails. Nothing is certain of an unknown host.
+            if self.state.host_of(node).is_none_or(|host| self.state.config.old_logs.hides_failed_stops(host)) {
                 waiting.retain(|group| released.iter().any(|(listed, _)| listed == group));
             }
             self.clear_leftovers(waiting, message!(NodeHasReleased { node: name_of_node(self.state, node) }));
-        } else if self.state.supports(Feature::StopConfirmation) {
+        } else {
             waiting.retain(|group| self.state.has_part_in(*group, node, &failed));
             self.block_after_failed_terminate(waiting);
         }
     }
 
     pub(crate) fn apply_leftover_report(&mut self, report: &LeftoverReport) -> Result<Reply, Refused> {
-        self.state.check_level(Feature::StopConfirmation.since())?;
         if self.state.is_news(report) {
             let node = report.node;
             self.change_node(node, |runtime| runtime.unterminated.clone_from(&report.unterminated));
@@ -43,7 +42,6 @@ impl Apply<'_> {
     }
 
     pub(crate) fn block_overdue_stops(&mut self, node: NodeId) -> Result<Reply, Refused> {
-        self.state.check_level(Feature::StopConfirmation.since())?;
         let due = Vec::from_iter(self.state.leftover_waits_due(self.state.time).filter(|(_, on)| *on == node));
         for (group, _) in due {
             self.wait_for_leftovers(group, LeftoverWait { node, until: None, cause: LeftoverCause::Unconfirmed });

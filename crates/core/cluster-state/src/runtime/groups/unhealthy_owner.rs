@@ -11,7 +11,7 @@ use crate::runtime::placement::{Health, HealthProblem, PlacementTrigger, Severit
 use crate::runtime::{Failback, Hold, MoveCause, Starting};
 use crate::state::State;
 use model::flags::MoveFlags;
-use model::{Feature, GroupId, GroupState, Message, NodeId, NodeState, message};
+use model::{GroupId, GroupState, Message, NodeId, NodeState, message};
 
 impl Apply<'_> {
     /// Starts a move if another node is healthier than the owner. Returns whether it did.
@@ -85,7 +85,7 @@ impl State {
         let copies = self.config.required_templates(group).into_iter().filter_map(|id| self.config.copy_on(id, owner));
         let mut resources = copies.flat_map(|copy| self.resources_of(copy));
         let restarted = resources.find(|id| self.resource(**id).hold == Some(Hold::Restarting))?;
-        self.supports(Feature::RestartHealthGate)
+        (!self.config.old_logs.restart_counts_as_unhealthy)
             .then(|| message!(CopyIsRestarted { copy: name_of_resource(self, *restarted) }))
     }
 
@@ -123,7 +123,8 @@ impl State {
 
     /// Returns whether a move is for a problem of the owner whose end brings the group back.
     pub(super) fn may_return_after(&self, why: MoveCause) -> bool {
-        why == MoveCause::Unhealthy || matches!(why, MoveCause::CutOff(_)) && self.supports(Feature::LinkFailback)
+        why == MoveCause::Unhealthy
+            || matches!(why, MoveCause::CutOff(_)) && !self.config.old_logs.no_return_after_cut_off
     }
 
     /// Returns whether the group, or a copy that it depends on, is in maintenance mode (policies 32.9).

@@ -5,7 +5,7 @@
 use crate::apply::Apply;
 use crate::runtime::resources::preconditions::OWNER_GRACE_MS;
 use crate::state::State;
-use model::{ClusterTime, Feature, GroupId, NodeId, ResourceId, ResourceState};
+use model::{ClusterTime, GroupId, NodeId, ResourceId, ResourceState};
 
 /// The grace period is counted in ticks, each of which has to be committed before the next is proposed. The clock of a
 /// leader keeps running until it notices a pause, so one deadline would pass while no node can report its carrier.
@@ -14,15 +14,13 @@ const GRACE_STEPS: u32 = 5;
 impl Apply<'_> {
     /// Starts or cancels the grace periods, after a change of adapters or of the nodes that could take a group.
     pub(crate) fn watch_carriers(&mut self) {
-        if self.state.supports(Feature::Preconditions) {
-            for group in Vec::from_iter(self.state.runtime.groups.keys().copied()) {
-                self.watch_carrier(group);
-            }
+        for group in Vec::from_iter(self.state.runtime.groups.keys().copied()) {
+            self.watch_carrier(group);
         }
     }
 
     pub(crate) fn watch_carrier(&mut self, id: GroupId) {
-        let cut_off = self.state.address_without_carrier(id).filter(|_| self.state.supports(Feature::Preconditions));
+        let cut_off = self.state.address_without_carrier(id).filter(|_| !self.state.config.old_logs.ignores_carrier);
         let can_move = cut_off.is_some_and(|(address, _)| self.state.plan_for_cut_off(address).node.is_some());
         if can_move != self.state.group(id).leave_at.is_some()
             && !self.state.is_about_to_stop(self.state.group(id).owner)

@@ -1,5 +1,4 @@
 //! Handles interfaces that cannot reach each other although their nodes can on another network (policies 16.24, 16.25).
-//! Requires functional level 2.
 
 use super::super::MoveCause;
 use crate::apply::Apply;

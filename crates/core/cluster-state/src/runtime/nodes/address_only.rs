@@ -2,7 +2,7 @@
 
 use crate::config::{GroupKind, ResourceConfig};
 use crate::state::State;
-use model::{NodeId, Version, fold};
+use model::{NodeId, fold};
 use resource_schema::{ADDRESS_TYPES, CLOUD_WITNESS, FILE_SHARE_WITNESS, NETWORK_NAME, POWER_AGENT};
 use std::collections::BTreeSet;
 
@@ -14,7 +14,7 @@ const OBJECTS_MAX: usize = 1_000;
 impl State {
     /// Returns the nodes that serve an address, and own nothing that their host would have to freeze or kill.
     pub fn address_only_nodes(&self) -> BTreeSet<NodeId> {
-        if self.version() < Version::THIRD || self.config.groups.len() + self.config.resources.len() > OBJECTS_MAX {
+        if self.config.groups.len() + self.config.resources.len() > OBJECTS_MAX {
             return BTreeSet::new();
         }
         let movable = self.config.groups.values().filter(|group| group.kind == GroupKind::Ordinary);

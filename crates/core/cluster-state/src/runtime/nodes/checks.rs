@@ -9,7 +9,7 @@ use crate::state::State;
 use api::node_check::{NODE_CHECKS, NodeCheck, REASON_CHARS_MAX};
 use model::fold::Probe;
 use model::hive::Key;
-use model::{Feature, GroupId, Message, NodeId, Refused, Version, WallTime, message};
+use model::{GroupId, Message, NodeId, Refused, WallTime, message};
 
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub struct CheckResult {
@@ -21,7 +21,6 @@ pub struct CheckResult {
 impl Apply<'_> {
     /// Ignores the results of another incarnation, and those of checks that no longer exist.
     pub(crate) fn set_check_results(&mut self, report: &CheckResults) -> Result<Reply, Refused> {
-        self.state.check_level(Version::THIRD)?;
         let node = report.node;
         if !self.state.is_active(node, report.incarnation) {
             return Ok(Reply::Done);
@@ -40,8 +39,7 @@ impl Apply<'_> {
                 let affected = [vec![group], self.state.same_node_groups(group, |_| true)].concat();
                 self.dirty.extend(&affected);
                 // A rolling restart may be waiting for this result.
-                let templates = self.state.config.required_templates(group);
-                self.dirty.extend(templates.into_iter().filter(|_| self.state.supports(Feature::RestartHealthGate)));
+                self.dirty.extend(self.state.config.required_templates(group));
                 if failure.is_none() { &mut recovered } else { &mut worsened }.extend(affected);
             }
             let result = CheckResult { failure, since: self.state.wall };
@@ -78,7 +76,7 @@ impl Apply<'_> {
 impl State {
     /// Returns the definitions of all node checks, sorted by name.
     pub fn node_checks(&self) -> Vec<NodeCheck> {
-        let all = self.hive.key(NODE_CHECKS).filter(|_| self.version() >= Version::THIRD);
+        let all = self.hive.key(NODE_CHECKS);
         all.into_iter().flat_map(Key::subkeys).filter_map(|key| NodeCheck::read(key).ok()).collect()
     }
 

@@ -12,7 +12,7 @@ use crate::runtime::placement::{PlacementTrigger, Unsuitable};
 use crate::state::State;
 use model::flags::{DrainFlags, MoveFlags};
 use model::message::CountUnit;
-use model::{Feature, GroupId, Incarnation, Message, NodeId, NodeState, Refused, Win32Code, message};
+use model::{GroupId, Incarnation, Message, NodeId, NodeState, Refused, Win32Code, message};
 use std::cmp::Reverse;
 
 /// A node's drain, in progress or finished.
@@ -46,9 +46,11 @@ impl Apply<'_> {
     pub(crate) fn drain_node(&mut self, node: NodeId, target: Option<NodeId>, flags: u32) -> Result<Reply, Refused> {
         let flags = DrainFlags::from_bits(flags)?;
         self.state.check_drain(node, target)?;
-        if self.state.supports(Feature::ReplicaDetails) {
-            self.state.check_replicas_can_spare(node)?;
-        }
+        self.state.check_replicas_can_spare(node)?;
+        Ok(self.pause_and_drain(node, target, flags))
+    }
+
+    pub(crate) fn pause_and_drain(&mut self, node: NodeId, target: Option<NodeId>, flags: DrainFlags) -> Reply {
         let name = name_of_node(self.state, node);
         if self.state.node_state(node) == NodeState::Up {
             self.write_node_paused(node, true);
@@ -62,7 +64,7 @@ impl Apply<'_> {
         let text = message!(NodeIsDrained { node: name, to, count });
         self.record_node(Level::Information, node, "policies 12.6", text, Vec::new());
         self.start_drain(node, Drain { status: DrainStatus::InProgress, target, flags, error: None });
-        Ok(Reply::Pending)
+        Reply::Pending
     }
 
     /// Drains a node whose service is about to stop (DrainOnShutdown). Returns `Done` if there is nothing to wait for.
@@ -70,24 +72,28 @@ impl Apply<'_> {
         if self.state.active_incarnation(node) != Some(incarnation) {
             return Ok(Reply::Done);
         }
-        let already = self.state.runtime.nodes.get(&node).is_some_and(|node| node.stopping);
-        let drain = self.state.config.cluster.drain_on_shutdown && self.state.another_accepts_groups(node);
-        if self.state.supports(Feature::OrderedShutdown) && !self.state.drains_before_stop(node) {
+        if !self.state.drains_before_stop(node) {
             self.change_node(node, |runtime| runtime.stopping = true);
             return Ok(if self.state.is_ready_to_stop(node) { Reply::Done } else { Reply::Pending });
         }
-        if already || !drain {
-            return Ok(if already && drain { Reply::Pending } else { Reply::Done });
+        if !self.state.runtime.nodes[&node].stopping {
+            self.announce_stop(node);
+            self.delay_providers_of(node);
+            self.drain_before_stop(node);
         }
+        Ok(Reply::Pending)
+    }
+
+    pub(crate) fn announce_stop(&mut self, node: NodeId) {
         self.change_node(node, |runtime| runtime.stopping = true);
-        let name = name_of_node(self.state, node);
-        let text = message!(NodeIsAboutToStop { node: name });
+        let text = message!(NodeIsAboutToStop { node: name_of_node(self.state, node) });
         self.record_node(Level::Information, node, "policies 12.19", text, Vec::new());
-        self.delay_providers_of(node);
+    }
+
+    pub(crate) fn drain_before_stop(&mut self, node: NodeId) {
         // Groups that cannot run elsewhere keep running until the service stops.
         let flags = DrainFlags::REMAIN_ON_PAUSED_NODE_ON_MOVE_ERROR;
         self.start_drain(node, Drain { status: DrainStatus::InProgress, target: None, flags, error: None });
-        Ok(Reply::Pending)
     }
 
     fn start_drain(&mut self, node: NodeId, drain: Drain) {
@@ -169,7 +175,7 @@ impl Apply<'_> {
     }
 
     fn record_unfit_target(&mut self, group: GroupId, to: NodeId) {
-        let matters = self.state.supports(Feature::OrderedShutdown) && self.state.group_may_be_running(group);
+        let matters = self.state.group_may_be_running(group);
         if let Some(obstacle) = self.state.unfit_for(group, to).filter(|_| matters) {
             let why = self.state.unsuitable_sentence(to, &obstacle);
             let text = message!(DrainedToUnfitNode { group: name_of_group(self.state, group), why });
@@ -311,7 +317,7 @@ impl State {
         (drain.status == DrainStatus::InProgress).then_some(drain)
     }
 
-    fn check_drain(&self, node: NodeId, target: Option<NodeId>) -> Result<(), Refused> {
+    pub(crate) fn check_drain(&self, node: NodeId, target: Option<NodeId>) -> Result<(), Refused> {
         let name = name_of_node(self, node);
         let next = node_command("show", &name);
         if self.node_state(node) == NodeState::Down {

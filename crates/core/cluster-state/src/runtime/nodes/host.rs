@@ -7,11 +7,10 @@ use crate::runtime::events::{duration, name_of_node};
 use crate::state::State;
 use model::release::TERMINATE_TIMEOUT_MS;
 use model::watchdog::{WatchdogStatus, WatchdogTimes};
-use model::{Feature, GroupId, NodeId, Refused, ResourceId, message};
+use model::{GroupId, NodeId, Refused, ResourceId, message};
 
 impl Apply<'_> {
     pub(crate) fn apply_host_report(&mut self, report: &HostReport) -> Result<Reply, Refused> {
-        self.state.check_level(Feature::HostReports.since())?;
         let HostReport { node, incarnation, number, ref host } = *report;
         if self.state.is_active(node, incarnation) && number == self.state.host_reports(node) + 1 {
             self.record_watchdog_change(node, &host.watchdog);
@@ -21,16 +20,6 @@ impl Apply<'_> {
             });
         }
         Ok(Reply::Done)
-    }
-
-    /// Stores the time to stop of the attempts that were started at a lower functional level. It is unknown for those
-    /// whose properties have changed since.
-    pub(crate) fn store_terminate_limits(&mut self) {
-        let unchanged = self.state.runtime.resources.iter().filter(|(_, it)| it.may_be_running && !it.needs_restart);
-        let limits = unchanged.map(|(id, _)| (*id, self.state.awaited_terminate_ms(*id)));
-        for (id, limit_ms) in Vec::from_iter(limits.filter(|(_, limit_ms)| *limit_ms > 0)) {
-            self.change_resource(id, |resource| resource.awaited_terminate_ms = limit_ms);
-        }
     }
 
     fn record_watchdog_change(&mut self, id: NodeId, status: &WatchdogStatus) {

@@ -11,7 +11,7 @@ use crate::runtime::events::{IncarnationEnd, describe_down, duration, name_of_gr
 use crate::runtime::groups::failover_phases::Silence;
 use crate::state::State;
 use bytes::Bytes;
-use model::{ClusterTime, Feature, GroupId, Incarnation, NodeId, Refused, Version, message};
+use model::{ClusterTime, GroupId, Incarnation, NodeId, Refused, message};
 use std::collections::BTreeMap;
 
 const RULE: &str = "policies 13.4";
@@ -66,7 +66,6 @@ impl Apply<'_> {
 
     /// Makes an isolated incarnation a member again, unless it has lost another group since it cleaned up.
     pub(crate) fn rejoin_node(&mut self, rejoin: &Rejoin) -> Result<Reply, Refused> {
-        self.state.check_level(Version::THIRD)?;
         let node = rejoin.node;
         let is_current = self.state.generation(node) == rejoin.generation;
         let isolated = self.state.isolation(node).filter(|it| is_current && it.incarnation == rejoin.incarnation);
@@ -182,7 +181,7 @@ impl State {
     /// Leases 32 explains the shared volumes.
     pub(crate) fn can_be_isolated(&self, node: NodeId) -> bool {
         let has_other_member = self.runtime.nodes.iter().any(|(id, other)| *id != node && other.incarnation.is_some());
-        let can_freeze = self.host_of(node).is_none_or(|host| host.version.supports(Feature::Freezing));
+        let can_freeze = self.host_of(node).is_none_or(|host| !self.config.old_logs.cannot_freeze(host));
         has_other_member && can_freeze && !self.is_about_to_stop(node) && self.shared_volumes().is_empty()
     }
 

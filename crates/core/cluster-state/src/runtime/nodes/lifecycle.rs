@@ -11,8 +11,7 @@ use crate::state::State;
 use bytes::Bytes;
 use imbl::Vector;
 use model::{
-    Epoch, Feature, GroupId, Incarnation, Message, NOT_RELEASED, NodeId, NodeState, Refused, ReleaseCause, Version,
-    Win32Code, message,
+    Epoch, GroupId, Incarnation, Message, NOT_RELEASED, NodeId, NodeState, Refused, ReleaseCause, Win32Code, message,
 };
 use std::cmp::Reverse;
 use std::collections::{BTreeMap, BTreeSet};
@@ -83,7 +82,7 @@ impl Apply<'_> {
                 let message = message!(EarlierIncarnationIsMember { node: name, active });
                 return Err(Refused::new(Win32Code::ERROR_INVALID_STATE, message).next(node_command("show", &name)));
             }
-            None => self.state.check_not_quarantined(node)?,
+            None => {}
         }
         self.state.check_not_shutting_down()?;
         let name = name_of_node(self.state, node);
@@ -140,7 +139,7 @@ impl Apply<'_> {
     pub(crate) fn node_available(&mut self, node: NodeId) {
         self.obstacles_changed = true;
         self.retry_drains();
-        if self.state.supports(Feature::RetryBackoff) {
+        if !self.state.config.old_logs.no_retry_on_new_node {
             self.forget_failures_on(node);
             self.hasten_retries();
             self.watch_carriers();
@@ -183,9 +182,7 @@ impl Apply<'_> {
         let end = describe_down(&name_of_node(self.state, node), cause);
         self.end_incarnation(node, end, silence, None);
         self.count_unclean_exit(node);
-        if self.state.version() >= Version::THIRD {
-            self.change_node(node, |runtime| runtime.removed = Some(removed));
-        }
+        self.change_node(node, |runtime| runtime.removed = Some(removed));
         Ok(Reply::Done)
     }
 
@@ -199,12 +196,23 @@ impl Apply<'_> {
         cause: ReleaseCause,
         groups: &[(GroupId, Epoch)],
     ) -> Result<Reply, Refused> {
-        let has_leftovers =
-            self.state.supports(Feature::StopConfirmation) && groups.iter().any(|(_, epoch)| *epoch == NOT_RELEASED);
+        let has_leftovers = groups.iter().any(|(_, epoch)| *epoch == NOT_RELEASED);
+        self.release_node(node, incarnation, cause, groups, has_leftovers)
+    }
+
+    /// `has_leftovers` says that a `terminate` has failed.
+    pub(crate) fn release_node(
+        &mut self,
+        node: NodeId,
+        incarnation: Incarnation,
+        cause: ReleaseCause,
+        groups: &[(GroupId, Epoch)],
+        has_leftovers: bool,
+    ) -> Result<Reply, Refused> {
         // A stopping service that gives up on `terminate` exits before its host has released anything.
         let gave_up = has_leftovers && cause == ReleaseCause::ServiceDied && self.state.is_about_to_stop(node);
         let cause = if gave_up { ReleaseCause::Stopped } else { cause };
-        let end = |state: &State| describe_release(&name_of_node(state, node), cause, has_leftovers);
+        let end = |state: &State| state.describe_release(node, cause, has_leftovers);
         if self.state.is_active(node, incarnation) && self.state.accounts_for_all(node, groups) {
             self.end_incarnation(node, end(self.state), None, Some(groups));
             if cause != ReleaseCause::Stopped {
@@ -229,7 +237,7 @@ impl Apply<'_> {
             Some(fenced) => runtime.unreleased().is_some_and(|(latest, _)| latest == fenced),
             None => runtime.incarnation.is_none() && runtime.isolated().is_none(),
         };
-        if !is_latest || self.state.config.cluster.version < Version::SECOND {
+        if !is_latest {
             return Ok(Reply::Done);
         }
         let end = describe_power_off(&name_of_node(self.state, node));
@@ -267,10 +275,10 @@ impl Apply<'_> {
     pub(super) fn remove_member(&mut self, node: NodeId) {
         self.set_hand_over_lease(node, None);
         let links = self.state.link_states();
-        let index = if self.state.supports(Feature::StopConfirmation) { self.state.index } else { 0 };
-        // Where every stop is announced, the drain of a paused node may be its administrator's.
+        let index = self.state.index;
+        // Every stop is announced, so the drain of a paused node may be its administrator's.
         let keeps_drain =
-            self.state.supports(Feature::OrderedShutdown) && self.state.node_state(node) == NodeState::Paused;
+            self.state.node_state(node) == NodeState::Paused && !self.state.config.old_logs.stop_ends_drain;
         self.change_node(node, |runtime| {
             runtime.drain.take_if(|_| runtime.stopping && !keeps_drain);
             runtime.reset_incarnation();
@@ -339,12 +347,11 @@ impl Apply<'_> {
     /// 12.41). Nothing starts on a paused node, so its remaining lease is harmless.
     pub(crate) fn retire_idle_node(&mut self, node: NodeId) {
         let state = &*self.state;
-        let is_idle = state.version() >= Version::THIRD
-            && state.node_state(node) == NodeState::Paused
+        let is_idle = state.node_state(node) == NodeState::Paused
             && !state.config.node(node).may_vote
             && state.groups_owned_by(node).into_iter().all(|group| !state.group_may_be_running(group));
         if is_idle {
-            let end = describe_release(&name_of_node(state, node), ReleaseCause::Stopped, false);
+            let end = state.describe_release(node, ReleaseCause::Stopped, false);
             self.end_incarnation(node, end, None, Some(&[]));
         }
     }
@@ -406,7 +413,11 @@ impl State {
         self.runtime.nodes.get(&node).is_some_and(|node| node.incarnation == Some(incarnation))
     }
 
-    fn was_removed(&self, node: NodeId, incarnation: Incarnation) -> bool {
+    pub(crate) fn describe_release(&self, node: NodeId, cause: ReleaseCause, has_leftovers: bool) -> IncarnationEnd {
+        describe_release(&name_of_node(self, node), cause, has_leftovers)
+    }
+
+    pub(crate) fn was_removed(&self, node: NodeId, incarnation: Incarnation) -> bool {
         self.removed_incarnation(node).is_some_and(|removed| removed.incarnation == incarnation)
     }
 
@@ -421,13 +432,10 @@ impl State {
     ///
     /// A group for which a report has arrived must be listed with its current epoch. An unlisted group was never sent
     /// to the host. An epoch that never existed shows that the list belongs to a different history, so the lease must
-    /// expire instead. The same applies to [`NOT_RELEASED`] at functional level 1; at later levels only the affected
-    /// group waits (policies 22.2).
+    /// expire instead. With [`NOT_RELEASED`], only the affected group waits (policies 22.2).
     fn accounts_for_all(&self, node: NodeId, listed: &[(GroupId, Epoch)]) -> bool {
-        let group_can_wait = self.config.cluster.version >= Version::SECOND;
         let possible = |(group, epoch): &(GroupId, Epoch)| {
-            let is_not_released = group_can_wait && *epoch == NOT_RELEASED;
-            is_not_released || self.runtime.groups.get(group).is_none_or(|group| *epoch <= group.epoch)
+            *epoch == NOT_RELEASED || self.runtime.groups.get(group).is_none_or(|group| *epoch <= group.epoch)
         };
         let started = |group: GroupId| {
             self.resources_of(group).iter().any(|id| {
@@ -437,7 +445,7 @@ impl State {
         };
         let accounted = |group: GroupId| {
             let is_listed = |epoch: Epoch| listed.contains(&(group, epoch));
-            is_listed(self.group(group).epoch) || (group_can_wait && is_listed(NOT_RELEASED))
+            is_listed(self.group(group).epoch) || is_listed(NOT_RELEASED)
         };
         listed.iter().all(possible)
             && self

@@ -7,11 +7,10 @@ use crate::outcome::{Level, Reply};
 use crate::runtime::events::{duration, name_of_node, name_of_resource};
 use crate::runtime::resources::dependency_order::is_active;
 use crate::state::State;
-use model::{NodeId, NodeState, Refused, ResourceId, ResourceState, Version, message};
+use model::{NodeId, NodeState, Refused, ResourceId, ResourceState, message};
 
 impl Apply<'_> {
     pub(crate) fn record_survived_pause(&mut self, thawed: Thawed) -> Result<Reply, Refused> {
-        self.state.check_level(Version::THIRD)?;
         let Thawed { node, incarnation, number, frozen_ms } = thawed;
         if self.state.is_active(node, incarnation) && number > self.state.survived_pauses(node) {
             self.change_node(node, |runtime| runtime.survived_pauses = number);

@@ -1,7 +1,6 @@
-//! Quarantine: for a while, a node whose service fails repeatedly gets only the groups that no other node can run. Below
-//! functional level 4 it may not join at all (policies 13).
+//! Quarantine: for a while, a node whose service fails repeatedly gets only the groups that no other node can run.
+//! See policies 13.
 
-use super::lifecycle::no_such_node;
 use crate::apply::Apply;
 use crate::outcome::{Level, Reply};
 use crate::runtime::events::{counted, duration, name_of_node};
@@ -9,7 +8,7 @@ use crate::runtime::resources::recovery::count_recent;
 use crate::state::State;
 use model::Message;
 use model::message::CountUnit;
-use model::{ClusterTime, Feature, NodeId, Refused, Win32Code, message};
+use model::{ClusterTime, NodeId, Refused, message};
 
 /// Length of the sliding window in which unclean exits are counted.
 const WINDOW_MS: u64 = 3_600_000;
@@ -91,7 +90,7 @@ impl Apply<'_> {
         });
         let text = message!(QuarantineEnds { node: name_of_node(self.state, node), why });
         self.record_node(Level::Information, node, "policies 13.6", text, Vec::new());
-        if self.state.supports(Feature::SoftQuarantine) {
+        if !self.state.config.old_logs.no_failback_after_quarantine {
             self.fail_back_to_joined(node);
         }
     }
@@ -102,28 +101,8 @@ impl State {
         self.runtime.nodes.get(&node)?.quarantine
     }
 
-    pub fn is_kept_out_by_quarantine(&self, node: NodeId) -> bool {
-        self.quarantine_of(node).is_some() && !self.supports(Feature::SoftQuarantine)
-    }
-
     pub(crate) fn is_avoided_for_quarantine(&self, node: NodeId) -> bool {
-        self.quarantine_of(node).is_some() && self.supports(Feature::SoftQuarantine)
-    }
-
-    /// Refuses a node that quarantine keeps out with ERROR_CLUSTER_NODE_QUARANTINED (5985). Also refuses an unknown node.
-    pub(crate) fn check_not_quarantined(&self, node: NodeId) -> Result<(), Refused> {
-        let Some(runtime) = self.runtime.nodes.get(&node) else { return Err(no_such_node(node)) };
-        let how_long = match runtime.quarantine.filter(|_| self.is_kept_out_by_quarantine(node)) {
-            None => return Ok(()),
-            Some(Quarantine::UntilCleared) => message!(UntilItIsCleared),
-            Some(Quarantine::Until(at)) => {
-                message!(ForAnotherSeconds { seconds: at.since_ms(self.time).div_ceil(1_000) })
-            }
-        };
-        let name = name_of_node(self, node);
-        let message = message!(NodeMayNotJoinYet { node: name, how_long });
-        let next = crate::next_command::node_command("clear-quarantine", &name);
-        Err(Refused::new(Win32Code::ERROR_CLUSTER_NODE_QUARANTINED, message).next(next))
+        self.quarantine_of(node).is_some() && !self.config.old_logs.quarantine_keeps_out
     }
 
     /// Returns why no node can be quarantined now, as the end of a sentence.

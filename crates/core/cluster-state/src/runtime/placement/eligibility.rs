@@ -183,7 +183,7 @@ impl State {
     pub(crate) fn forbidden(&self, group: GroupId, node: NodeId) -> Option<Unsuitable> {
         let group = self.config.groups.get(&group).filter(|group| !group.forbidden_nodes.is_empty())?;
         let is_listed = group.forbidden_nodes.iter().any(|name| self.resolve_node(name).is_ok_and(|id| id == node));
-        (is_listed && self.version() >= model::Version::THIRD).then(|| Unsuitable::Forbidden(group.name.clone()))
+        is_listed.then(|| Unsuitable::Forbidden(group.name.clone()))
     }
 
     pub(in crate::runtime) fn node_state(&self, node: NodeId) -> NodeState {

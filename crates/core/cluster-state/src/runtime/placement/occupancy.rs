@@ -14,7 +14,7 @@ use crate::state::State;
 use api::keys::Object;
 use imbl::{OrdMap, OrdSet};
 use model::fold::{Folded, fold};
-use model::{GroupId, NodeId, NodeState, Version};
+use model::{GroupId, NodeId, NodeState};
 use std::collections::BTreeSet;
 use std::sync::Arc;
 
@@ -349,7 +349,7 @@ fn compute_allocation(config: &Config, runtime: &Runtime, id: GroupId) -> Option
     let to_be_started = desired;
     desired &= !facts.parked;
     // A waiting group is allocated only where capacity is being freed for it, or on the node that it returns to.
-    let goes_back = config.cluster.version >= Version::SECOND && facts.parked && !runs;
+    let goes_back = !config.old_logs.no_room_for_return && facts.parked && !runs;
     let target = facts.moving.filter(|moving| goes_back && !moving.why.is_drain()).map(|moving| moving.to);
     let reserved = facts.preemption.as_ref().map(|preemption| preemption.node).or(target);
     if let Some(node) = reserved.filter(|_| to_be_started) {

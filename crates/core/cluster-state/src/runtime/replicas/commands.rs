@@ -6,9 +6,8 @@ use crate::next_command::resource_command;
 use crate::outcome::{Level, Reply};
 use crate::runtime::events::name_of_resource;
 use crate::state::State;
-use model::{Feature, Message, NodeId, Refused, ResourceId, Win32Code, message};
+use model::{Message, NodeId, Refused, ResourceId, Win32Code, message};
 use replication::promotable::{ATTRIBUTE_BYTES_MAX, ATTRIBUTES_MAX};
-use replication::streaming::{Details, Report};
 use replication::{Candidacy, Change, Node, Record};
 use std::collections::BTreeSet;
 
@@ -20,19 +19,15 @@ impl Apply<'_> {
     /// Refuses a change from an attempt that has ended, so that a node without its lease changes nothing.
     pub(crate) fn apply_replica_command(&mut self, command: &ReplicaCommand) -> Result<Reply, Refused> {
         match command.change {
-            Change::Force { node } => return self.force_promotion(command.resource, node),
+            Change::Force { node } => return self.force_promotion(command.resource, node, node),
             Change::Rebuild { node } => return self.rebuild_replica(command.resource, node),
             _ => {}
         }
-        let has_details = self.state.supports(Feature::ReplicaDetails);
         let (original, node) = self.state.running_replica(command.resource, command.attempt.0)?;
         let candidates = self.state.promotion_candidates(original);
         let failure = self.change_record(original, |record| {
             match (record, &command.change) {
-                (Record::Streaming(record), Change::Report(report)) if has_details => record.report(node.0, report),
-                (Record::Streaming(record), Change::Report(report)) => {
-                    record.report(node.0, &Report { details: Details::default(), ..Report::clone(report) });
-                }
+                (Record::Streaming(record), Change::Report(report)) => record.report(node.0, report),
                 (Record::Promotable(record), Change::StepDone { step, error }) => {
                     let may_continue = record.finish_step(node.0, *step, error.is_none());
                     return Ok(error.as_ref().filter(|_| !may_continue));
@@ -59,10 +54,15 @@ impl Apply<'_> {
         Ok(Reply::Done)
     }
 
-    fn force_promotion(&mut self, original: ResourceId, node: Option<Node>) -> Result<Reply, Refused> {
+    /// `foreign` is a node whose data is accepted even if it is not that of the last primary.
+    pub(crate) fn force_promotion(
+        &mut self,
+        original: ResourceId,
+        node: Option<Node>,
+        foreign: Option<Node>,
+    ) -> Result<Reply, Refused> {
         let nothing_to_force = || refused(Win32Code::ERROR_INVALID_STATE, message!(NothingToForce));
         self.state.replication(original).ok_or_else(nothing_to_force)?;
-        let foreign = node.filter(|_| self.state.supports(Feature::ReplicaDetails));
         let chosen = self.change_record(original, |record| match record {
             Record::Streaming(record) => foreign.and_then(|node| record.accept(node)).or_else(|| record.force(node)),
             Record::Promotable(_) => None,
@@ -74,7 +74,6 @@ impl Apply<'_> {
     }
 
     fn rebuild_replica(&mut self, original: ResourceId, node: Node) -> Result<Reply, Refused> {
-        self.state.check_level(Feature::ReplicaDetails.since())?;
         let name = self.state.node_list([node]);
         let refusal = refused(Win32Code::ERROR_INVALID_STATE, message!(NothingToRebuild { node: name }));
         if self.state.replication(original).is_none() {

@@ -2,7 +2,7 @@
 
 use crate::config::GroupKind;
 use crate::state::State;
-use model::{GroupId, NodeId, ResourceId, Value, Version};
+use model::{GroupId, NodeId, ResourceId, Value};
 use replication::Record;
 use resource_schema::ocf::{AgentName, CLONE_MAX, PRIMITIVE_ID, PROMOTED_MAX, instance_name};
 use resource_schema::types::postgresql;
@@ -59,12 +59,13 @@ impl State {
     }
 
     pub(crate) fn role_kind(&self, resource: ResourceId) -> Option<RoleKind> {
-        match &self.config.resources.get(&resource)?.type_name {
-            _ if self.version() < Version::THIRD => None,
-            name if name == PRIMARY_TYPE.name => Some(RoleKind::Primary),
-            name if name == STANDBY_TYPE.name => Some(RoleKind::Standby),
-            _ => None,
-        }
+        let name = &self.config.resources.get(&resource)?.type_name;
+        let kind = match name {
+            name if name == PRIMARY_TYPE.name => RoleKind::Primary,
+            name if name == STANDBY_TYPE.name => RoleKind::Standby,
+            _ => return None,
+        };
+        self.config.built_in_type(name).map(|_| kind)
     }
 
     pub(crate) fn roles_of(&self, group: GroupId) -> impl Iterator<Item = (ResourceId, RoleKind)> {

@@ -17,7 +17,7 @@ use crate::apply::Apply;
 use crate::config::GroupKind;
 use crate::outcome::Demand;
 use crate::state::State;
-use model::{Feature, GroupId, NodeId, ResourceId, ResourceState};
+use model::{GroupId, NodeId, ResourceId, ResourceState};
 use replication::promotable::Operation;
 use replication::streaming::CommitPolicy;
 use replication::{CopyState, Facts, Record};
@@ -102,7 +102,7 @@ impl State {
             wanted_on: group.filter(|_| is_wanted).map(|group| group.owner.0),
             successor: group.and_then(|group| group.moving).map(|moving| moving.to.0),
             policy: CommitPolicy { synchronous, minimum },
-            has_details: self.supports(Feature::ReplicaDetails),
+            tracks_abandoned_timelines: !self.config.old_logs.no_abandoned_timelines,
         }
     }
 }

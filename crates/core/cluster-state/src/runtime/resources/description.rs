@@ -8,7 +8,7 @@ use crate::outcome::{Level, Reply};
 use crate::runtime::events::{name_of_node, name_of_resource};
 use crate::state::State;
 use model::release::STOP_FAILED;
-use model::{Feature, Incarnation, Message, NodeId, Refused, ResourceId, ResourceState, Version, message};
+use model::{Incarnation, Message, NodeId, Refused, ResourceId, ResourceState, message};
 use resource_schema::storage_in_use::KEEP_STATUS;
 
 impl Apply<'_> {
@@ -23,18 +23,20 @@ impl Apply<'_> {
             return Ok(Reply::Done);
         }
         let id = description.resource;
-        if description.code == KEEP_STATUS && self.state.supports(Feature::StorageInUse) {
+        if description.code == KEEP_STATUS {
             self.write_read_only_properties(id, &description.properties);
             return Ok(Reply::Done);
         }
+        self.describe_resource(node, description)
+    }
+
+    pub(crate) fn describe_resource(&mut self, node: NodeId, description: &Description) -> Result<Reply, Refused> {
+        let id = description.resource;
+        self.write_read_only_properties(id, &description.properties);
         if !matches!(self.state.resource(id).state, ResourceState::Online | ResourceState::OnlinePending) {
-            if self.state.version() >= Version::THIRD {
-                self.write_read_only_properties(id, &description.properties);
-                self.record_stop_failure(node, description);
-            }
+            self.record_stop_failure(node, description);
             return Ok(Reply::Done);
         }
-        self.write_read_only_properties(id, &description.properties);
         let text = Message::from_text(&description.text);
         let (before, shown) = (self.state.resource(id).status_code, (!text.is_empty()).then(|| text.clone()));
         self.change_resource(id, |resource| {
@@ -53,10 +55,8 @@ impl Apply<'_> {
 
     /// Records that a stop cuts the run of a task short, so that plans show it too (policies 12.44).
     pub(crate) fn record_interrupted_task(&mut self, id: ResourceId) {
-        if self.state.supports(Feature::OrderedShutdown) && self.state.is_task_running(id) {
-            let owner = self.state.group(self.state.config.resource(id).group).owner;
-            let is_old = self.state.host_of(owner).is_some_and(|host| host.version < Feature::OrderedShutdown.since());
-            let how = if is_old { message!(OldHostKillsTask) } else { message!(TaskGetsStopSignal) };
+        if self.state.is_task_running(id) {
+            let how = message!(TaskGetsStopSignal);
             let text = message!(TaskIsInterrupted { resource: name_of_resource(self.state, id), how });
             self.record_resource(Level::Warning, id, "policies 12.44", text, Vec::new());
         }
@@ -80,7 +80,12 @@ impl Apply<'_> {
 }
 
 impl State {
-    fn is_current_description(&self, node: NodeId, incarnation: Incarnation, description: &Description) -> bool {
+    pub(crate) fn is_current_description(
+        &self,
+        node: NodeId,
+        incarnation: Incarnation,
+        description: &Description,
+    ) -> bool {
         let Some(config) = self.config.resources.get(&description.resource) else { return false };
         let resource = self.resource(description.resource);
         let is_owner = self.group(config.group).owner == node && self.active_incarnation(node) == Some(incarnation);

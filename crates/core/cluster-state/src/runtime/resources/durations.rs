@@ -3,7 +3,7 @@
 
 use model::{ClusterTime, ResourceState};
 
-/// Durations of a resource's last start and stop. Recorded from functional level 2.
+/// Durations of a resource's last start and stop.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Default)]
 pub struct Durations {
     /// The time at which the latest start or stop was decided.

@@ -12,7 +12,7 @@ use crate::state::State;
 use model::Message;
 use model::message::CountUnit;
 use model::message::NamedObject;
-use model::{ClusterTime, Feature, GroupId, NodeState, ResourceId, ResourceState, Version, Win32Code, message};
+use model::{ClusterTime, GroupId, NodeState, ResourceId, ResourceState, Win32Code, message};
 use std::collections::BTreeSet;
 
 /// An observed resource failure.
@@ -43,13 +43,12 @@ struct FailoverCheck {
 impl Apply<'_> {
     /// Marks the resource as Failed, without starting recovery.
     pub(crate) fn mark_failed(&mut self, id: ResourceId, failure: &ObservedFailure) {
-        let text = Some(self.state.stored_message(failure.message.clone())).filter(|text| !text.is_empty());
-        // From level 2, termination waits for the dependents to stop (policies 2.19), and reconciliation starts it.
-        let at_once = self.state.config.cluster.version < Version::SECOND;
+        let text = Some(failure.message.clone()).filter(|text| !text.is_empty());
         self.change_resource(id, |resource| {
             resource.state = ResourceState::Failed;
             resource.may_be_running = !failure.gone;
-            resource.terminating = !failure.gone && at_once;
+            // Termination waits for the dependents to stop (policies 2.19), and reconciliation starts it.
+            resource.terminating = false;
             resource.pending_until = None;
             resource.locked = false;
             resource.status_code = failure.code;
@@ -151,7 +150,7 @@ impl Apply<'_> {
         };
         let period = duration(u64::from(config.restart_period_ms));
         let text = match config.restart_threshold {
-            u32::MAX if self.state.supports(Feature::RetryBackoff) => {
+            u32::MAX => {
                 message!(ResourceIsRestarted { what, when, number, threshold: message!(AnyNumber), period })
             }
             threshold => message!(ResourceIsRestarted { what, when, number, threshold, period }),
@@ -216,7 +215,7 @@ impl Apply<'_> {
         let of = |id: ResourceId| dependents.get(&id).into_iter().flatten().copied();
         let mut waiting: Vec<ResourceId> = of(provider.id).collect();
         let mut visited = BTreeSet::new();
-        let text = self.state.stored_message(message!(ProviderFailed { provider: provider.name }));
+        let text = message!(ProviderFailed { provider: provider.name });
         while let Some(id) = waiting.pop() {
             let is_offline = self.state.resource(id).state == ResourceState::Offline;
             if !is_offline || !self.state.desired_online(id) || !visited.insert(id) {
@@ -277,8 +276,8 @@ impl State {
             };
             return FailoverCheck { choice: Placement::default(), obstacle: Some(obstacle) };
         }
-        let untried = self.supports(Feature::RetryBackoff).then(|| self.plan_least_recently_failed(id));
-        let choice = untried.flatten().unwrap_or_else(|| self.plan_placement(id, PlacementTrigger::Failure));
+        let untried = self.plan_least_recently_failed(id).filter(|_| !self.config.old_logs.fails_over_to_any_node);
+        let choice = untried.unwrap_or_else(|| self.plan_placement(id, PlacementTrigger::Failure));
         let obstacle = choice.node.is_none().then(|| message!(NoOtherNodeForGroup { group: name }));
         FailoverCheck { choice, obstacle }
     }

@@ -15,7 +15,7 @@ use crate::outcome::{Level, Reply};
 use crate::runtime::events::{name_of_node, name_of_resource};
 use crate::state::State;
 use model::Message;
-use model::{Feature, Refused, ResourceId, ResourceState, message};
+use model::{Refused, ResourceId, ResourceState, message};
 
 impl Apply<'_> {
     /// Turns maintenance mode on or off. Idempotent.
@@ -110,9 +110,7 @@ impl Apply<'_> {
                 (Level::Warning, text)
             }
         };
-        if self.state.supports(Feature::PausesInMaintenance) {
-            self.change_resource(id, |resource| resource.is_unhealthy = !good);
-        }
+        self.change_resource(id, |resource| resource.is_unhealthy = !good);
         self.record_resource(level, id, "policies 4.11", text, Vec::new());
     }
 }

@@ -3,17 +3,16 @@
 use crate::apply::Apply;
 use crate::state::State;
 use model::fold::equals;
-use model::{ResourceId, ResourceState, Version, secret};
+use model::{ResourceId, ResourceState, secret};
 use std::sync::Arc;
 
 impl Apply<'_> {
     pub(crate) fn require_restart(&mut self, id: ResourceId) {
-        let is_stored = self.state.version() >= Version::THIRD;
         let Some(runtime) = self.state.runtime.resources.get_mut(&id) else { return };
         if runtime.state == ResourceState::Online || runtime.state.is_pending() {
             self.to_restart.insert(self.state.config.resource(id).copy_of.unwrap_or(id));
             // No decision depends on the flag, so the group need not be reconciled.
-            Arc::make_mut(runtime).needs_restart = is_stored && runtime.may_be_running;
+            Arc::make_mut(runtime).needs_restart = runtime.may_be_running;
         }
     }
 }

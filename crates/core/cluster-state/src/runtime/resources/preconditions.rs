@@ -14,7 +14,7 @@ use crate::runtime::placement::Placement;
 use crate::runtime::resources::recovery;
 use crate::state::State;
 use model::flags::MoveFlags;
-use model::{Feature, GroupId, Message, NodeId, ResourceId, ResourceState, Version, Win32Code, message};
+use model::{GroupId, Message, NodeId, ResourceId, ResourceState, Win32Code, message};
 
 /// Grace period for the owner before its group moves to a node whose interface is already Up. A switch recovers for all
 /// nodes, but not at the same instant.
@@ -124,7 +124,7 @@ impl Apply<'_> {
     pub(crate) fn note_frozen_predecessor(&mut self, id: GroupId) {
         let (state, timeout_ms) = (&*self.state, self.state.config.cluster.freeze_timeout_ms);
         let mut running = state.resources_of(id).iter().filter(|it| state.resource(**it).may_be_running).peekable();
-        let applies = state.supports(Feature::Preconditions) && timeout_ms > 0 && state.config.is_ordinary(id);
+        let applies = timeout_ms > 0 && state.config.is_ordinary(id);
         if applies && running.peek().is_some() && running.all(|it| state.is_freezable(*it)) {
             let until = state.time.plus_ms(timeout_ms);
             self.change_group(id, |group| group.frozen_on = Some((group.owner, until)));
@@ -150,7 +150,7 @@ impl Apply<'_> {
                 }
             } else if let Some(missing) = self.state.missing_precondition(&config, owner)
                 && self.state.obstacle(config.group, node, false).is_none()
-                && (self.state.may_move_for(&config) || !self.state.supports(Feature::Preconditions))
+                && (self.state.may_move_for(&config) || self.state.config.old_logs.always_follows_network)
             {
                 let at = self.state.time.plus_ms(OWNER_GRACE_MS);
                 self.change_resource(*id, |resource| resource.recovery = Recovery::RestartAt(at));
@@ -170,7 +170,7 @@ impl Apply<'_> {
 
     /// Makes a change that may bring a volume back, and restarts what has waited for it.
     pub(crate) fn change_volumes(&mut self, change: impl FnOnce(&mut Self)) {
-        let nodes = self.state.staying_nodes().filter(|_| self.state.supports(Feature::Preconditions));
+        let nodes = self.state.staying_nodes();
         let waiting = Vec::from_iter(nodes.map(|node| (node, self.state.waiting_for_preconditions(node))));
         change(self);
         for (node, missed) in waiting {
@@ -210,7 +210,7 @@ impl State {
     /// Returns a precondition that explains the resource's failure, and whose return only a start can show.
     pub(super) fn polled_precondition(&self, config: &ResourceConfig) -> Option<Precondition> {
         let resource = self.resource(config.id);
-        if !self.supports(Feature::Preconditions) || config.restart_action == recovery::DONT_RESTART {
+        if self.config.old_logs.no_polled_preconditions || config.restart_action == recovery::DONT_RESTART {
             return None;
         }
         if resource.status_code == Win32Code::ERROR_CLUSTER_DISK_NOT_CONNECTED.number() {
@@ -236,9 +236,6 @@ impl State {
 
     /// Returns the failed resources that should be online and lack a precondition on the node.
     pub(crate) fn waiting_for_preconditions(&self, node: NodeId) -> Vec<ResourceId> {
-        if self.config.cluster.version < Version::SECOND {
-            return Vec::new();
-        }
         let failed = self.runtime.resources.iter().filter(|(_, resource)| {
             let waits =
                 matches!(resource.recovery, Recovery::RestartAt(_) | Recovery::RetryAt(_) | Recovery::StayFailed);

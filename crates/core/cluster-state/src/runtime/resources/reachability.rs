@@ -4,7 +4,7 @@ use crate::command::Adapter;
 use crate::config::ResourceConfig;
 use crate::state::State;
 use api::keys::Object;
-use model::{Feature, GroupId, Message, NetworkId, NodeId, ResourceId, SHARED_VOLUMES_ROOT, Subnet, Version, message};
+use model::{GroupId, Message, NetworkId, NodeId, ResourceId, SHARED_VOLUMES_ROOT, Subnet, message};
 
 impl State {
     /// Returns the name of the network or interface that an address needs, if it does not work on the node.
@@ -12,7 +12,7 @@ impl State {
         if let Some(network) = self.missing_network(resource, node) {
             return Some(self.config.networks[&network].name.clone());
         }
-        let name = self.interface_of_address(resource).filter(|_| self.supports(Feature::Preconditions))?;
+        let name = self.interface_of_address(resource).filter(|_| !self.config.old_logs.ignores_named_interface)?;
         let is_named = |adapter: &&Adapter| match name.parse::<Subnet>() {
             Ok(subnet) => adapter.addresses.iter().any(|own| own.contains(subnet.address)),
             Err(_) => adapter.name == name,
@@ -25,13 +25,13 @@ impl State {
     pub(crate) fn lacks_link(&self, group: GroupId, node: NodeId) -> bool {
         let lacks =
             |id: &ResourceId| self.missing_link(self.config.resource(*id), node).is_some() && self.desired_online(*id);
-        self.supports(Feature::LinkFailback) && self.resources_of(group).iter().any(lacks)
+        !self.config.old_logs.ignores_links && self.resources_of(group).iter().any(lacks)
     }
 
     /// Returns the network of the resource's address, if the node has reported its adapters and none of them works in
     /// that network.
     pub(crate) fn missing_network(&self, resource: &ResourceConfig, node: NodeId) -> Option<NetworkId> {
-        if self.config.cluster.version < Version::SECOND {
+        if self.config.old_logs.ignores_networks {
             return None;
         }
         let network = self.network_of_address(resource)?;
@@ -49,7 +49,7 @@ impl State {
 
     /// Returns a volume that the resource's private properties name in a path, and that the node cannot use.
     pub(super) fn missing_volume(&self, resource: &ResourceConfig, node: NodeId) -> Option<String> {
-        if !self.supports(Feature::Preconditions) || resource.is_infrastructure() {
+        if self.config.old_logs.ignores_volumes || resource.is_infrastructure() {
             return None;
         }
         let key = self.hive.key(&Object::Resource(resource.id).parameters_path())?;

@@ -11,7 +11,7 @@ use crate::outcome::Level;
 use crate::runtime::events::{name_of_node, name_of_resource};
 use crate::state::State;
 use model::Message;
-use model::{NodeId, ResourceId, ResourceState, Version, message};
+use model::{NodeId, ResourceId, ResourceState, message};
 
 impl Apply<'_> {
     pub(crate) fn apply_reports(&mut self, reports: &Reports) {
@@ -91,8 +91,7 @@ impl Apply<'_> {
             return;
         }
         self.record_forced_stop(report);
-        let records_duration = self.state.version() >= Version::SECOND
-            && !matches!(report.status, ReportStatus::HandedOver | ReportStatus::Aborted);
+        let records_duration = !matches!(report.status, ReportStatus::HandedOver | ReportStatus::Aborted);
         let now = self.state.time;
         self.change_resource(id, |resource| {
             if records_duration && resource.state == ResourceState::OfflinePending && !resource.terminating {
@@ -108,12 +107,12 @@ impl Apply<'_> {
         });
     }
 
-    /// Records that a resource had to be killed during a graceful stop. Level 1 releases do not record this.
+    /// Records that a resource had to be killed during a graceful stop.
     fn record_forced_stop(&mut self, report: &ResourceReport) {
         let id = report.resource;
         let was_to_stop = self.state.resource(id).state == ResourceState::OfflinePending;
         let has_reason = report.status == ReportStatus::Offline && !report.message.is_empty();
-        if !was_to_stop || !has_reason || self.state.version() < Version::SECOND {
+        if !was_to_stop || !has_reason {
             return;
         }
         let owner = self.state.group(self.state.config.resource(id).group).owner;

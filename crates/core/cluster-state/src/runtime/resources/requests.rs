@@ -11,7 +11,7 @@ use crate::runtime::events::{name_of_node, name_of_resource};
 use crate::runtime::groups::requests::suggest_for_obstacle;
 use crate::state::State;
 use model::flags::{MoveFlags, OfflineResourceFlags, OnlineResourceFlags};
-use model::{NodeState, Refused, ResourceId, ResourceState, Version, Win32Code, message};
+use model::{NodeState, Refused, ResourceId, ResourceState, Win32Code, message};
 use std::collections::BTreeSet;
 
 impl Apply<'_> {
@@ -71,8 +71,7 @@ impl Apply<'_> {
     }
 
     /// Takes the resource offline, after the dependents that need it. A failed resource becomes Offline immediately, or
-    /// once its leftovers are gone. Refuses with 87, 5012, 5023, 5960. At functional level 1 a failed resource stays
-    /// Failed, and the request is refused with 5038 after the persistent state was written.
+    /// once its leftovers are gone. Refuses with 87, 5012, 5023, 5960.
     pub(crate) fn offline_resource(&mut self, resource: ResourceId, flags: u32) -> Result<Reply, Refused> {
         let flags = OfflineResourceFlags::from_bits(flags)?;
         if self.state.config.is_in_template(resource)
@@ -80,11 +79,34 @@ impl Apply<'_> {
         {
             return self.offline_copies(resource, flags);
         }
+        self.demand_offline(resource, flags)?;
+        let force = flags.has(OfflineResourceFlags::FORCE_WITH_TERMINATION);
+        match self.state.resource(resource).state {
+            ResourceState::Online | ResourceState::OnlinePending => {
+                let name = name_of_resource(self.state, resource);
+                let request = match force {
+                    true => message!(RequestResourceEnd { resource: name }),
+                    false => message!(RequestResourceOffline { resource: name }),
+                };
+                self.record_resource(Level::Information, resource, "", request, Vec::new());
+                Ok(Reply::Pending)
+            }
+            ResourceState::Failed => {
+                let request = message!(RequestResourceOffline { resource: name_of_resource(self.state, resource) });
+                self.record_resource(Level::Information, resource, "", request, Vec::new());
+                self.end_failure(resource);
+                Ok(if self.state.resource(resource).may_be_running { Reply::Pending } else { Reply::Done })
+            }
+            _ => Ok(Reply::Done),
+        }
+    }
+
+    pub(crate) fn demand_offline(&mut self, resource: ResourceId, flags: OfflineResourceFlags) -> Result<(), Refused> {
         self.state.check_runs_itself(self.state.config.resource(resource).group)?;
         let force = flags.has(OfflineResourceFlags::FORCE_WITH_TERMINATION);
-        // A forced request terminates a hung start. Level 1 releases refuse it.
+        // A forced request terminates a hung start.
         let starts = self.state.resource(resource).state == ResourceState::OnlinePending;
-        if force && starts && self.state.version() >= Version::SECOND {
+        if force && starts {
             self.state.check_not_moving_or_deleting(resource)?;
         } else {
             self.state.check_resource_idle(resource)?;
@@ -104,29 +126,7 @@ impl Apply<'_> {
             resource.retries = None;
             resource.force_stop = force && is_active(resource.state);
         });
-        match self.state.resource(resource).state {
-            ResourceState::Online | ResourceState::OnlinePending => {
-                let name = name_of_resource(self.state, resource);
-                let request = match force {
-                    true => message!(RequestResourceEnd { resource: name }),
-                    false => message!(RequestResourceOffline { resource: name }),
-                };
-                self.record_resource(Level::Information, resource, "", request, Vec::new());
-                Ok(Reply::Pending)
-            }
-            ResourceState::Failed if self.state.version() >= Version::SECOND => {
-                let request = message!(RequestResourceOffline { resource: name_of_resource(self.state, resource) });
-                self.record_resource(Level::Information, resource, "", request, Vec::new());
-                self.end_failure(resource);
-                Ok(if self.state.resource(resource).may_be_running { Reply::Pending } else { Reply::Done })
-            }
-            ResourceState::Failed => {
-                let name = name_of_resource(self.state, resource);
-                let message = message!(ResourceHasFailed { resource: name });
-                Err(Refused::new(Win32Code::ERROR_RESOURCE_FAILED, message).next(resource_command("online", &name)))
-            }
-            _ => Ok(Reply::Done),
-        }
+        Ok(())
     }
 
     /// Restarts the resource and its online dependents without changing the persistent state. Refuses with 5012, 5023,
@@ -183,7 +183,7 @@ impl State {
         self.check_may_start(resource, false)
     }
 
-    fn check_resource_idle(&self, resource: ResourceId) -> Result<(), Refused> {
+    pub(crate) fn check_resource_idle(&self, resource: ResourceId) -> Result<(), Refused> {
         let config = self.config.resource(resource);
         self.check_not_deleting(config.group)?;
         let state = self.resource(resource).state;

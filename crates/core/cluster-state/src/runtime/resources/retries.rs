@@ -16,7 +16,7 @@ use crate::state::State;
 use api::keys::Object;
 use model::flags::MoveFlags;
 use model::property::{FAILOVER_LIMITS, RESTART_LIMITS, RETRY_PERIOD};
-use model::{ClusterTime, Feature, GroupId, Message, NodeId, NodeState, ResourceId, ResourceState, message};
+use model::{ClusterTime, GroupId, Message, NodeId, NodeState, ResourceId, ResourceState, message};
 
 /// After the first few, no pause is longer than half of the outage before it.
 const PAUSES_S: [u64; 14] = [3, 4, 6, 8, 10, 15, 20, 30, 45, 60, 90, 120, 180, 300];
@@ -37,12 +37,10 @@ impl Apply<'_> {
     }
 
     pub(super) fn leave_after_failure(&mut self, config: &ResourceConfig, to: NodeId) {
-        if self.state.supports(Feature::RetryBackoff) {
-            self.change_group(config.group, |group| {
-                group.failed_on.retain(|node| *node != group.owner);
-                group.failed_on.push(group.owner);
-            });
-        }
+        self.change_group(config.group, |group| {
+            group.failed_on.retain(|node| *node != group.owner);
+            group.failed_on.push(group.owner);
+        });
         self.start_move(config.group, to, MoveCause::ResourceFailed(config.id), MoveFlags::NONE);
     }
 
@@ -106,7 +104,7 @@ impl Apply<'_> {
     /// Handles the end of a pause, or of RetryPeriodOnFailure.
     pub(crate) fn retry_due(&mut self, id: ResourceId) {
         let config = self.state.config.resource(id).clone();
-        if self.state.supports(Feature::RetryBackoff) && self.state.ignores_failures(id) {
+        if self.state.ignores_failures(id) && !self.state.config.old_logs.retries_in_maintenance {
             return self.change_resource(id, |resource| resource.recovery = Recovery::AfterMaintenance);
         }
         if self.state.resource(id).retries.is_none() {

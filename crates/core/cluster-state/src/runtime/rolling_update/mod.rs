@@ -17,7 +17,7 @@ use crate::outcome::{Level, Reply};
 use crate::state::State;
 use api::keys::Object;
 use api::rolling_update::{KEY, UpdateRun, UpdateStep};
-use model::{Feature, Message, Refused, message, secret};
+use model::{Message, Refused, message, secret};
 
 const COMMAND_CHARS_MAX: usize = 300;
 
@@ -30,7 +30,7 @@ impl State {
 
     /// Returns whether the entry that is being applied has started or cancelled a run.
     pub(crate) fn is_update_requested(&self) -> bool {
-        self.supports(Feature::RollingUpdates) && self.runtime.update.is_some() != self.active_update().is_some()
+        !self.config.old_logs.service_runs_updates && self.runtime.update.is_some() != self.active_update().is_some()
     }
 
     /// Returns when the run has to be looked at again, at the latest.
@@ -41,7 +41,6 @@ impl State {
 
 impl Apply<'_> {
     pub(crate) fn apply_update_step_report(&mut self, report: &UpdateStepReport) -> Result<Reply, Refused> {
-        self.state.check_level(Feature::RollingUpdates.since())?;
         let is_awaited = |run: &UpdateRun| {
             run.revision == report.revision
                 && !matches!(run.step, UpdateStep::Drain | UpdateStep::Resume)
@@ -56,9 +55,6 @@ impl Apply<'_> {
 
     /// Continues the run as far as it can go now.
     pub(crate) fn advance_update(&mut self) {
-        if !self.state.supports(Feature::RollingUpdates) {
-            return;
-        }
         self.record_update_request();
         // No node gets through its steps without a report.
         for _ in UpdateStep::ALL {

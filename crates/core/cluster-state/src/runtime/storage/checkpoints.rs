@@ -1,5 +1,4 @@
 //! File checkpoints (policies 30): files that the owner of a resource saves in the hive and the next owner restores.
-//! Requires functional level 2.
 //!
 //! They are stored below the resource's key. Clients select the files by creating and deleting subkeys.
 
@@ -11,7 +10,7 @@ use crate::state::State;
 use api::keys::{FILE_CHECKPOINTS, FILE_CONTENT, FILE_GROUP, FILE_MODE, FILE_NODE, FILE_OWNER, FILE_PROBLEM, Object};
 use model::checkpoint::{Checkpoint, FILES_BYTES_MAX, FileImage, SavedFile};
 use model::hive::{Key, join};
-use model::{Message, NodeId, Refused, ResourceId, Value, Version, message};
+use model::{Message, NodeId, Refused, ResourceId, Value, message};
 
 impl State {
     /// Returns the paths of the resource's checkpointed files.
@@ -20,7 +19,7 @@ impl State {
     }
 
     fn checkpoint_keys(&self, resource: ResourceId) -> impl Iterator<Item = &Key> {
-        let list = self.hive.key(&list_path(resource)).filter(|_| self.version() >= Version::SECOND);
+        let list = self.hive.key(&list_path(resource));
         list.into_iter().flat_map(Key::subkeys)
     }
 
@@ -40,7 +39,7 @@ impl Apply<'_> {
     /// Stores a saved file. Ignores a file that is no longer a checkpoint.
     pub(crate) fn save_checkpoint(&mut self, node: NodeId, resource: ResourceId, file: &SavedFile) {
         let path = join(&list_path(resource), &file.path);
-        let Some(known) = self.state.hive.key(&path).filter(|_| self.state.version() >= Version::SECOND) else {
+        let Some(known) = self.state.hive.key(&path) else {
             return;
         };
         let previous_problem = text(known, FILE_PROBLEM);

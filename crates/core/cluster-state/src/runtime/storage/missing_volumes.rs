@@ -1,4 +1,4 @@
-//! Tracks the shared volumes that are unavailable on an active node (policies 17.6). Requires functional level 2.
+//! Tracks the shared volumes that are unavailable on an active node (policies 17.6).
 //! The same report names what the node lacks for virtual machines (policies 31.9).
 
 use crate::apply::Apply;

@@ -8,7 +8,7 @@ use crate::runtime::resources::dependency_order::is_active;
 use crate::state::State;
 use api::keys::Object;
 use model::dependency::Expression;
-use model::{Feature, GroupId, ResourceId, Value};
+use model::{GroupId, ResourceId, Value};
 use resource_schema::{DRBD, MOUNT_POINTS, PHYSICAL_DISK};
 use std::collections::{BTreeMap, BTreeSet};
 use std::path::Path;
@@ -24,7 +24,7 @@ impl State {
         keeps_running: impl Fn(ResourceId) -> bool,
     ) -> Dependencies {
         let (members, mut all) = (self.resources_of(group), Dependencies::new());
-        if members.len() < 2 || !self.supports(Feature::MountOrder) {
+        if members.len() < 2 || self.config.old_logs.no_mount_order {
             return all;
         }
         let members = || members.iter().map(|id| self.config.resource(*id));

@@ -98,7 +98,7 @@ impl State {
     fn listed_properties(&self, object: &Object, scope: PropertyScope, aspect: Aspect) -> Vec<ListedProperty> {
         let views = match aspect {
             Aspect::Status => {
-                let rows = self.common_rows(object).filter(|row| STATUS_PROPERTIES.contains(&row.name));
+                let rows = self.rows(object, PropertyScope::Common).filter(|row| STATUS_PROPERTIES.contains(&row.name));
                 self.common_properties(object, &Vec::from_iter(rows))
             }
             _ => self.properties_of(object, scope),

@@ -4,14 +4,14 @@ use super::tokenizer::Tokens;
 use crate::case_error::CaseError;
 use crate::world::World;
 use cluster_state::command::{HostInfo, HostReport, LeftoverReport, MemberCommand};
+use model::NodeId;
 use model::watchdog::{WatchdogStatus, WatchdogTimes};
-use model::{NodeId, Version};
 
-/// `watchdog [earlier-life] [late] [old-host] off|SECONDS|WHY-NOT`
+/// `watchdog [earlier-life] [late]  off|SECONDS|WHY-NOT`
 pub(crate) fn watchdog(world: &World, node: NodeId, tokens: &mut Tokens) -> Result<MemberCommand, CaseError> {
     let incarnation = world.incarnation(node, tokens.accept("earlier-life"));
     let number = world.state.host_reports(node) + u64::from(!tokens.accept("late"));
-    let version = if tokens.accept("old-host") { Version::THIRD } else { world.state.version() };
+    let version = world.state.version();
     let status = tokens.next("a status")?;
     let watchdog = match status.parse() {
         Ok(seconds) => WatchdogStatus::Armed(WatchdogTimes::new(seconds, world.state.desired_watchdog(node).stop_ms)),

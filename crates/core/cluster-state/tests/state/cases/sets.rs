@@ -107,10 +107,10 @@ pub(crate) fn version(text: &str) -> Option<Version> {
     Some(Version { level: level.parse().ok()?, revision: revision.parse().ok()? })
 }
 
-/// Parses the optional `versions 1..2.1` after a joining node.
+/// Parses the optional `versions 4..5.1` after a joining node.
 pub(crate) fn versions(tokens: &mut Tokens) -> Parsed<Option<VersionRange>> {
     let Some(text) = tokens.value_after("versions")? else { return Ok(None) };
-    let bad = || CaseError(format!("versions are written 1..2.1, not {text}"));
+    let bad = || CaseError(format!("versions are written 4..5.1, not {text}"));
     let (lowest, highest) = text.split_once("..").ok_or_else(bad)?;
     let range = version(lowest).zip(version(highest)).map(|(lowest, highest)| VersionRange { lowest, highest });
     range.map(Some).ok_or_else(bad)

@@ -1,6 +1,6 @@
 //! The cluster on which each sequence starts, and the objects in a state.
 
-use crate::cases::script::{run_step, set_up};
+use crate::cases::script::set_up;
 use crate::world::World;
 use api::keys::Object;
 use cluster_state::State;
@@ -9,16 +9,12 @@ use model::{ObjectKind, Version};
 
 pub(super) const CHECKPOINT: &str = "/etc/script.conf";
 
-/// Creates everything in `cluster.txt` that this functional level supports.
+/// Creates everything in `cluster.txt` .
 pub(super) fn create(level: u16) -> World {
     let mut world = World::new();
     world.version = Version { level, revision: 0 };
     let steps = include_str!("cluster.txt").lines().filter(|line| !line.is_empty() && !line.starts_with('#'));
-    for step in steps {
-        let response = run_step(&mut world, step);
-        let is_accepted = response.as_ref().is_ok_and(|lines| lines.iter().all(|line| !line.starts_with("refused")));
-        assert!(is_accepted || level < SUPPORTED_VERSIONS.highest.level, "{step}: {response:?}");
-    }
+    set_up(&mut world, &Vec::from_iter(steps));
     let script = world.resource("script").unwrap();
     set_up(&mut world, &[&format!(r"reg create Resources\{script}\FileSync\{CHECKPOINT}")]);
     world

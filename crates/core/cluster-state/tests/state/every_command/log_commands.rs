@@ -27,6 +27,7 @@ impl Generator<'_> {
             3 => Vault(self.vault_command()),
             20 => Reports(self.reports()),
             8 => Tick {},
+            1 => Migrate(SUPPORTED_VERSIONS.highest),
         })
     }
 

@@ -1,6 +1,6 @@
 //! No command may crash the state machine, break an invariant, leave a state that a snapshot cannot restore, or change
 //! something without a notification. This test applies random sequences of all commands to a cluster with all
-//! kinds of objects, at every functional level.
+//! kinds of objects, at both functional levels.
 //!
 //! `SEEDS=100..200` chooses the sequences. A range with one seed also prints its commands and events.
 //! `./check full commands` runs a million commands.
@@ -57,7 +57,8 @@ pub(crate) fn record() -> impl Iterator<Item = (u64, u16, World)> {
 
 fn run(seeds: Range<u64>) -> Coverage {
     assert!(!seeds.is_empty());
-    let clusters = Vec::from_iter((1..=SUPPORTED_VERSIONS.highest.level).map(cluster::create));
+    let clusters =
+        Vec::from_iter((SUPPORTED_VERSIONS.lowest.level..=SUPPORTED_VERSIONS.highest.level).map(cluster::create));
     let is_traced = seeds.end - seeds.start == 1;
     let mut coverage = Coverage::default();
     let mut failures = 0;

@@ -100,7 +100,7 @@ impl<'a> Sequence<'a> {
             generator.chosen.clear();
             let command = generator.log_command();
             let is_lost = matches!(&command, LogCommand::Member(MemberCommand::Join { node, .. }) if self.lost_nodes.contains(node));
-            if !is_lost && state.check_command_supported(&command).is_ok() {
+            if !is_lost {
                 break command;
             }
         };

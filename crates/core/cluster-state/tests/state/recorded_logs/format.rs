@@ -2,7 +2,11 @@
 
 use bytes::{Buf, BufMut, Bytes};
 use cluster_state::State;
-use cluster_state::outcome::{Outcome, Reply};
+use cluster_state::outcome::Outcome;
+use flate2::{Compression, read::GzDecoder, write::GzEncoder};
+use std::fs::File;
+use std::io::{Read, Write};
+use std::path::Path;
 
 pub(crate) enum Record {
     Entry(Bytes, Answer),
@@ -18,13 +22,7 @@ pub(crate) struct Answer {
 }
 
 pub(crate) fn code(outcome: &Outcome) -> u32 {
-    match &outcome.reply {
-        None => u32::MAX,
-        Some(Ok(Reply::Done)) => 0,
-        Some(Ok(Reply::Pending)) => 997,
-        Some(Ok(Reply::Stored)) => 5024,
-        Some(Err(refusal)) => refusal.code.number(),
-    }
+    outcome.code().map_or(u32::MAX, model::Win32Code::number)
 }
 
 pub(crate) fn digest(state: &State) -> u32 {
@@ -42,7 +40,15 @@ pub(crate) fn write(file: &mut Vec<u8>, record: &Record) {
     }
 }
 
-pub(crate) fn read(mut file: Bytes) -> Vec<Record> {
+pub(crate) fn save(path: &Path, file: &[u8]) {
+    let mut encoder = GzEncoder::new(File::create(path).unwrap(), Compression::best());
+    encoder.write_all(file).and_then(|()| encoder.try_finish()).unwrap();
+}
+
+pub(crate) fn load(path: &Path) -> Vec<Record> {
+    let mut file = Vec::new();
+    GzDecoder::new(File::open(path).unwrap()).read_to_end(&mut file).unwrap();
+    let mut file = Bytes::from(file);
     let mut records = Vec::new();
     while file.has_remaining() {
         let length = file.get_u32() as usize;

@@ -1,12 +1,12 @@
 //! Records logs with the rules of this program: one for each policy case and functional level, and one for each seed of
-//! the random commands. `RECORD=FOLDER SEEDS=0..400 cargo test -p cluster-state record_logs -- --ignored`
+//! the random commands. `recorded-logs/README.md` has the procedure.
 
 use super::format::{self, Answer, Record};
 use crate::cases::{collect_case_files, script};
 use crate::every_command;
 use crate::world::World;
 use cluster_state::State;
-use cluster_state::command::{DownCause, Entry, LogCommand, MemberCommand, ReportStatus};
+use cluster_state::command::Entry;
 use cluster_state::outcome::Outcome;
 use model::Version;
 use model::level::SUPPORTED_VERSIONS;
@@ -25,11 +25,8 @@ impl Recorder {
         Recorder { file: Vec::new(), state: State::empty() }
     }
 
-    /// Applies the entry as the log would store it, unless no service would have proposed it.
+    /// Applies the entry as the log would store it.
     pub(crate) fn apply(&mut self, state: &mut State, entry: &Entry) -> Outcome {
-        if !is_ever_proposed(state, &entry.command) {
-            return Outcome::default();
-        }
         if *state != self.state {
             format::write(&mut self.file, &Record::Snapshot(store_proto::snapshot::encode_snapshot(&state.to_image())));
         }
@@ -42,23 +39,12 @@ impl Recorder {
     }
 }
 
-fn is_ever_proposed(state: &State, command: &LogCommand) -> bool {
-    let since = match command {
-        LogCommand::Member(MemberCommand::PoweredOff { .. } | MemberCommand::UnreachableInterfaces { .. }) => 2,
-        LogCommand::Reports(it) if it.reports.iter().any(|report| report.status == ReportStatus::Saved) => 2,
-        LogCommand::Member(MemberCommand::Down { cause: DownCause::GatesClosed, .. }) => 3,
-        LogCommand::Member(MemberCommand::Join { lost_lease: true, .. }) => 3,
-        LogCommand::Member(MemberCommand::Replica(it)) if matches!(it.change, replication::Change::Rebuild { .. }) => 4,
-        _ => 1,
-    };
-    state.version().level >= since && state.check_command_supported(command).is_ok()
-}
-
 #[test]
 #[ignore = "writes files"]
 fn record_logs() {
     let Some(folder) = std::env::var_os("RECORD").map(PathBuf::from) else { return };
-    let save = |name: &str, world: World| fs::write(folder.join(name), world.recorder.unwrap().file).unwrap();
+    let save =
+        |name: &str, world: World| format::save(&folder.join(format!("{name}.gz")), &world.recorder.unwrap().file);
     let mut cases = Vec::new();
     collect_case_files(&Path::new(env!("CARGO_MANIFEST_DIR")).join("cases"), &mut cases);
     for case in cases {

@@ -19,7 +19,7 @@ fn nodes(all: u32, down: &[u32]) -> Electorate {
         fault_domains: (Outermost::Node(NodeId(node)), None),
     };
     let nodes = (1..=all).map(elector).collect();
-    Electorate { nodes, assigns_votes: true, is_dynamic: false, witness: None, lowest_priority: None }
+    Electorate { nodes, is_dynamic: false, witness: None, lowest_priority: None }
 }
 
 fn status(voters: &[u32], learners: &[u32], progress: &[(u32, u64)]) -> Status {
@@ -74,8 +74,6 @@ fn all_nodes_vote_up_to_seven() {
     let mut weighted = nodes(4, &[]);
     weighted.nodes[1].may_vote = false;
     assert_eq!(chosen(&weighted, 1, &[1, 2, 3, 4]), [1, 3, 4]);
-    let first_level = Electorate { assigns_votes: false, ..nodes(9, &[]) };
-    assert_eq!(chosen(&first_level, 1, &[1]).len(), 9);
 }
 
 #[test]

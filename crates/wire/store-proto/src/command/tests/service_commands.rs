@@ -29,6 +29,7 @@ fn service_commands_are_rejected_from_clients() {
     let (node, incarnation) = (NodeId(1), Incarnation(1));
     let facts = [
         LogCommand::Tick,
+        LogCommand::Migrate(model::level::SUPPORTED_VERSIONS.highest),
         LogCommand::Member(MemberCommand::Evict { node: "n".into() }),
         LogCommand::Member(MemberCommand::PoweredOff { node, incarnation: Some(incarnation) }),
         LogCommand::Member(MemberCommand::PoweredOff { node, incarnation: None }),

@@ -23,13 +23,7 @@ fn electorate(all: u32, down: &[u32], witness: bool) -> Electorate {
         fault_domains: (Outermost::Node(NodeId(node)), None),
     };
     let nodes = (1..=all).map(elector).collect();
-    Electorate {
-        nodes,
-        witness: witness.then_some(PLACE),
-        is_dynamic: true,
-        lowest_priority: None,
-        assigns_votes: true,
-    }
+    Electorate { nodes, witness: witness.then_some(PLACE), is_dynamic: true, lowest_priority: None }
 }
 
 /// A leader and its Raft configuration.
