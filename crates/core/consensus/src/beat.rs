@@ -45,8 +45,8 @@ impl From<Beat> for Message {
     }
 }
 
-/// Tracks the nodes for which a datagram is sufficient. All others also get each beat over the link: they may run an
-/// older version, may not know this node's key yet, or may be behind something that blocks datagrams.
+/// Tracks the nodes for which a datagram is sufficient. All others also get each beat over the link: they may not
+/// know this node's key yet, or may be behind something that blocks datagrams.
 #[derive(Default)]
 pub struct BeatTracker {
     /// Per node, the number of beats sent since the last one was received from it.

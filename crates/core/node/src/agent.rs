@@ -63,14 +63,6 @@ struct KnownAttempt {
     reports: Vec<ResourceReport>,
 }
 
-impl KnownAttempt {
-    fn may_be_frozen(&self) -> bool {
-        // Releases up to level 2 do not mark an attempt as gone after a live migration, and hand it over like that.
-        let inherited_stop = self.group.is_none() && self.last_demand == Some(Demand::Stop);
-        !self.gone && !inherited_stop
-    }
-}
-
 impl Agent {
     pub(crate) fn new(me: NodeId, incarnation: Incarnation) -> Agent {
         Agent {
@@ -289,7 +281,7 @@ impl Agent {
         if known.is_some_and(|attempt| attempt > wanted.attempt) {
             return; // Defensive: the state never goes back to an older attempt.
         }
-        if self.attempts.get(&resource).is_some_and(|known| known.attempt < wanted.attempt && known.may_be_frozen()) {
+        if self.attempts.get(&resource).is_some_and(|known| known.attempt < wanted.attempt && !known.gone) {
             return; // A lost attempt is still frozen. Forgetting it would let it thaw (leases 29).
         }
         match (known == Some(wanted.attempt), wanted.demand) {

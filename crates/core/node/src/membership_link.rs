@@ -4,7 +4,7 @@ use cluster_state::State;
 use consensus::io::{Role, Status};
 use membership::input::{ConsensusView, ExtraVoter, Member, MembersView, OwnLease};
 use membership::message::Removed;
-use model::{NodeId, VOTERS_MAX, Version};
+use model::{NodeId, VOTERS_MAX};
 
 #[derive(Default)]
 pub(crate) struct MembershipLink {
@@ -62,8 +62,7 @@ impl MembershipLink {
             lease_ms: facts.lease_ms,
             distant: state.distant_members(me),
             longest_lease_ms: facts.longest_lease_ms,
-            // Programs of functional level 1 do not support relayed renewals.
-            uses_relays: state.config().nodes.len() > VOTERS_MAX && state.version() >= Version::SECOND,
+            uses_relays: state.config().nodes.len() > VOTERS_MAX,
             freeze_timeout_ms: state.config().cluster.freeze_timeout_ms,
             isolated: state.isolated_incarnation(me),
             removed: nodes().filter_map(|node| Some((node, removal_of(state, node)?))).collect(),

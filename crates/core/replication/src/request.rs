@@ -31,9 +31,7 @@ pub struct Assignment {
     pub upstream_hosts: Vec<String>,
     pub settings: Vec<String>,
     pub client_authentication: Vec<String>,
-    /// `None` from an older service, and in what an older replica sends back.
-    #[serde(default)]
-    pub context: Option<Context>,
+    pub context: Context,
 }
 
 /// What a replica has to know besides its role.
@@ -58,13 +56,6 @@ pub struct Context {
     pub is_switching_over: bool,
     /// The other replicas connect to this one by IPv6.
     pub is_ipv6: bool,
-}
-
-impl Assignment {
-    /// Compares only what the replica that has sent `known` can read.
-    pub fn is_known_as(&self, known: &Assignment) -> bool {
-        *known == Assignment { context: known.context.as_ref().and(self.context.clone()), ..self.clone() }
-    }
 }
 
 /// The cluster as a promotable agent sees it.

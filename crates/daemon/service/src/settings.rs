@@ -33,7 +33,7 @@ pub struct Settings {
     /// Allows `client_listen` to be a non-loopback address, although that traffic is unencrypted.
     #[serde(default)]
     pub allow_beyond_loopback: bool,
-    /// Address for metrics and health over HTTP; loopback by default. The first release does not know this key.
+    /// Address for metrics and health over HTTP; loopback by default.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub web_listen: Option<WebListen>,
     pub cluster: ClusterSettings,
@@ -94,7 +94,7 @@ pub struct NodeAddress {
     pub storage: u32,
     /// `host:port` of its node-to-node service.
     pub address: String,
-    /// The node's public keys, if the cluster has them. The first release does not know this key.
+    /// The node's public keys, if the cluster has them.
     #[serde(default, skip_serializing_if = "Option::is_none", with = "keys_as_text")]
     pub keys: Option<NodeKeys>,
 }
@@ -194,7 +194,7 @@ mod tests {
         for line in ["", "web_listen = \"\"", "web_listen = \"[::1]:9100\""] {
             let settings = read(line).expect("settings");
             assert_eq!(toml::from_str(&settings.to_toml()), Ok(settings.clone()));
-            assert_eq!(settings.to_toml().contains("web_listen"), !line.is_empty(), "older programs do not know it");
+            assert_eq!(settings.to_toml().contains("web_listen"), !line.is_empty(), "the default is not written");
         }
     }
 

@@ -81,7 +81,7 @@ impl Disk {
                 }
             }
             (VolumeSelector::LogicalVolume(name), _) => {
-                format!("`{name}` is not a partition number, and only a Physical Disk at functional level 3 has LVM")
+                format!("`{name}` is not a partition number, and only a Physical Disk that is no witness has LVM")
             }
         };
         Err(DiskError::configuration(format!("MountPoints: {why}")))

@@ -46,7 +46,7 @@ impl Config {
 
     /// Creates the directories, and gives the calling thread the rights of the server's user. Root must not follow the
     /// links in that user's files, but the other threads need root's rights to reach the service.
-    pub fn enter_user(&self, context: Option<&Context>) -> Result<()> {
+    pub fn enter_user(&self, context: &Context) -> Result<()> {
         check_mounted(&self.data_directory, context)?;
         let user = User::from_name(&self.user).ok().flatten().ok_or_else(|| Error::NoUser(self.user.clone()))?;
         for path in [&self.data_directory, &self.local_directory()] {

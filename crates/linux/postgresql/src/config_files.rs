@@ -138,7 +138,7 @@ impl Config {
              sslrootcert=/dev/null/none channel_binding=require gssencmode=disable connect_timeout=2 keepalives_idle=5 \
              keepalives_interval=1",
             quote(&assignment.upstream_hosts.join(",")),
-            assignment.context.as_ref().and_then(|context| context.upstream_port).unwrap_or(self.port),
+            assignment.context.upstream_port.unwrap_or(self.port),
             quote(&self.local_file(PASSWORD_FILE)),
         )
     }

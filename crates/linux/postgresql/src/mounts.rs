@@ -10,13 +10,13 @@ const FSTAB: &str = "/etc/fstab";
 
 /// Fails for an empty or absent directory below a mount point at which nothing is mounted. Mount points are known from
 /// fstab, and from the replica's last run.
-pub(crate) fn check_mounted(directory: &Path, context: Option<&Context>) -> Result<()> {
+pub(crate) fn check_mounted(directory: &Path, context: &Context) -> Result<()> {
     // This also triggers an automount.
     let has_files = directory.read_dir().is_ok_and(|mut entries| entries.next().is_some());
-    if has_files || context.is_some_and(|context| context.discard.is_some()) {
+    if has_files || context.discard.is_some() {
         return Ok(());
     }
-    let known = context.into_iter().flat_map(|context| &context.mount_points);
+    let known = context.mount_points.iter();
     let fstab = os::file::read_if_present(FSTAB).with_path(FSTAB.as_ref())?.unwrap_or_default();
     let expected = os::mounts::fstab_points(&fstab).into_iter().chain(known.map(PathBuf::from));
     let mounted = Vec::from_iter(read_mounts()?.into_iter().map(|mount| mount.point));

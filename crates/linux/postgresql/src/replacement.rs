@@ -81,7 +81,7 @@ impl Replacement {
         let marker = self.data.path.join(DISCARDED);
         fs::create_dir_all(&marker).with_path(&marker)?;
         sync_parent(&marker)?;
-        // An earlier release has built its new data there.
+        // Data directories of release 0.3 can have an unfinished copy there.
         file_names(&marker)?.iter().try_for_each(|name| remove(&marker.join(name)))?;
         // The link says where the new log belongs.
         self.delete_old(&[DISCARDED, if self.data.log_directory().is_some() { "pg_wal" } else { "" }])

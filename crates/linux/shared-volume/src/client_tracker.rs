@@ -161,7 +161,7 @@ fn set_status(reply: &mut [u8], status: i32) {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::client_records::RecordFiles;
+    use crate::client_records::tests::MemoryRecords;
 
     /// Builds a request of the kernel's size (`struct cld_msg`).
     fn request(command: u8, name: &str) -> Vec<u8> {
@@ -194,10 +194,10 @@ mod tests {
 
     #[test]
     fn only_recorded_members_may_reclaim() {
-        let directory = tempfile::tempdir().expect("a folder");
+        let records = MemoryRecords::default();
         let tracker = |members: &[&str]| {
-            let records = Box::new(RecordFiles(directory.path().join("clients")));
-            ClientTracker::new(records, Some(members.iter().map(ToString::to_string).collect())).expect("a folder")
+            let members = members.iter().map(ToString::to_string).collect();
+            ClientTracker::new(Box::new(records.clone()), Some(members)).unwrap()
         };
         let mut first = tracker(&["q-1", "q-2", "q-3"]);
         assert_eq!(first.replies(&request(GET_VERSION, ""))[0][LENGTH_OFFSET], 1);
@@ -222,8 +222,7 @@ mod tests {
 
     #[test]
     fn malformed_upcalls_are_rejected() {
-        let directory = tempfile::tempdir().expect("a folder");
-        let mut tracker = ClientTracker::new(Box::new(RecordFiles(directory.path().into())), None).expect("a folder");
+        let mut tracker = ClientTracker::new(Box::new(MemoryRecords::default()), None).unwrap();
         assert_eq!(status(&tracker.replies(&request(9, ""))[0]), 5);
         assert!(tracker.replies(&[1, 2, 3]).is_empty());
     }

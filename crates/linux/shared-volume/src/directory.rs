@@ -29,8 +29,7 @@ impl VolumeDir {
         self.0.join("disk")
     }
 
-    /// Returns the directory of the server's client records before functional level 3. It is on the volume itself,
-    /// because the next server needs them too.
+    /// Returns the directory in which a volume may have client records that are not in the cluster database yet.
     pub(crate) fn client_records(&self) -> PathBuf {
         self.disk().join(".quorate/clients")
     }

@@ -1,7 +1,7 @@
 //! `quorate resource-volume`: starts, stops and freezes the server of a volume or of a group's shares. It runs as a subprocess because the
 //! underlying disk may hang.
 
-use crate::client_records::{OpenRecords, RecordFiles};
+use crate::client_records::{self, OpenRecords};
 use crate::client_tracker::ClientTracker;
 use crate::directory::VolumeDir;
 use crate::{freeze, server, share_server};
@@ -17,10 +17,8 @@ pub const READY: &str = "ready";
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub enum VolumeOperation {
     /// Serves the file system mounted in the volume's directory until the process exits. `members` names the nodes that
-    /// may reclaim their open files and locks.
-    Serve { volume_dir: String, name: String, members: Vec<String> },
-    /// Like `Serve`, with the clients recorded in the cluster database, which the service at `socket` provides.
-    ServeRecorded { volume_dir: String, name: String, socket: String, group: String, members: Vec<String> },
+    /// may reclaim their open files and locks. The clients are recorded through the service at `socket`.
+    Serve { volume_dir: String, name: String, socket: String, group: String, members: Vec<String> },
     /// Stops the server, even if its process was killed.
     Stop { volume_dir: String },
     /// Flushes the file system and blocks writers for this long.
@@ -32,10 +30,7 @@ pub enum VolumeOperation {
 impl VolumeOperation {
     pub fn to_args(&self) -> Vec<String> {
         match self {
-            VolumeOperation::Serve { volume_dir, name, members } => {
-                ["serve", volume_dir, name].into_iter().map(str::to_owned).chain(members.iter().cloned()).collect()
-            }
-            VolumeOperation::ServeRecorded { volume_dir, name, socket, group, members } => {
+            VolumeOperation::Serve { volume_dir, name, socket, group, members } => {
                 let fixed = ["serve-recorded", volume_dir, name, socket, group];
                 fixed.into_iter().map(str::to_owned).chain(members.iter().cloned()).collect()
             }
@@ -49,14 +44,9 @@ impl VolumeOperation {
 
     fn from_args(args: &[String]) -> Option<VolumeOperation> {
         match args {
-            [arg, volume_dir, name, members @ ..] if arg == "serve" => Some(VolumeOperation::Serve {
-                volume_dir: volume_dir.clone(),
-                name: name.clone(),
-                members: members.to_vec(),
-            }),
             [arg, volume_dir, name, socket, group, members @ ..] if arg == "serve-recorded" => {
                 let [volume_dir, name, socket, group] = [volume_dir, name, socket, group].map(String::clone);
-                Some(VolumeOperation::ServeRecorded { volume_dir, name, socket, group, members: members.to_vec() })
+                Some(VolumeOperation::Serve { volume_dir, name, socket, group, members: members.to_vec() })
             }
             [arg, volume_dir] if arg == "end" => Some(VolumeOperation::Stop { volume_dir: volume_dir.clone() }),
             [arg, volume_dir, seconds] if arg == "freeze" => {
@@ -107,14 +97,9 @@ fn execute(operation: VolumeOperation, open_records: OpenRecords) -> Result<()> 
         let _ = writeln!(output, "{READY}").and_then(|()| output.flush());
     };
     match operation {
-        VolumeOperation::Serve { volume_dir, name, members } => {
-            let volume_dir = VolumeDir::new(volume_dir);
-            let records = Box::new(RecordFiles(volume_dir.client_records()));
-            server::serve(&volume_dir, &name, ClientTracker::new(records, Some(members))?, ready)
-        }
-        VolumeOperation::ServeRecorded { volume_dir, name, socket, group, members } => {
+        VolumeOperation::Serve { volume_dir, name, socket, group, members } => {
             let (volume_dir, mut records) = (VolumeDir::new(volume_dir), open_records(Path::new(&socket), &group)?);
-            RecordFiles(volume_dir.client_records()).move_to(records.as_mut())?;
+            client_records::move_files(&volume_dir.client_records(), records.as_mut())?;
             server::serve(&volume_dir, &name, ClientTracker::new(records, Some(members))?, ready)
         }
         VolumeOperation::Stop { volume_dir } => server::stop(&VolumeDir::new(volume_dir)),
@@ -132,12 +117,6 @@ mod tests {
         let volume_dir = "/var/lib/a b".to_owned();
         for operation in [
             VolumeOperation::Serve {
-                volume_dir: volume_dir.clone(),
-                name: "v".into(),
-                members: vec!["a".into(), "b".into()],
-            },
-            VolumeOperation::Serve { volume_dir: volume_dir.clone(), name: "v".into(), members: Vec::new() },
-            VolumeOperation::ServeRecorded {
                 volume_dir: volume_dir.clone(),
                 name: "v".into(),
                 socket: "/run/s".into(),

@@ -6,7 +6,7 @@ use crate::{format_message, lock};
 use libloading::os::unix::Library as File;
 use model::Win32Code;
 use resource_abi::{Handle, Text};
-use std::ptr::{null, null_mut, without_provenance_mut};
+use std::ptr::{null_mut, without_provenance_mut};
 use std::sync::Mutex;
 use std::time::Duration;
 
@@ -31,9 +31,8 @@ pub(crate) struct ClusterApi {
     close_key: CloseKey,
     last_error: GetLastError,
     wait: WaitForSingleObject,
-    /// An older libclusapi lacks these two.
-    reveal_secrets: Option<unsafe extern "C" fn(Handle)>,
-    hide_secrets: Option<unsafe extern "C" fn(i32)>,
+    reveal_secrets: unsafe extern "C" fn(Handle),
+    hide_secrets: unsafe extern "C" fn(i32),
     /// Socket path of this node's service.
     socket: Vec<u16>,
     /// Handle of the cluster database's root key, or 0 until it is opened.
@@ -50,8 +49,8 @@ impl ClusterApi {
             close_key: export(file, c"ClusterRegCloseKey")?,
             last_error: export(file, c"quorate_GetLastError")?,
             wait: export(file, c"quorate_WaitForSingleObject")?,
-            reveal_secrets: export(file, c"quorate_RevealSecrets"),
-            hide_secrets: export(file, c"quorate_HideSecrets"),
+            reveal_secrets: export(file, c"quorate_RevealSecrets")?,
+            hide_secrets: export(file, c"quorate_HideSecrets")?,
             socket: format_message::to_wide(socket),
             root: Mutex::new(0),
         })
@@ -72,28 +71,22 @@ impl ClusterApi {
             (self.create_key)(key, parameters.as_ptr(), 0, KEY_ALL_ACCESS, null_mut(), &raw mut subkey, null_mut())
         };
         self.close_key(subkey);
-        if let Some(reveal) = self.reveal_secrets {
-            // SAFETY: the handle is only a number and is not dereferenced.
-            unsafe { reveal(key) };
-        }
+        // SAFETY: the handle is only a number and is not dereferenced.
+        unsafe { (self.reveal_secrets)(key) };
         Ok(key)
     }
 
     /// While this is on, the calling thread reads the references to secrets instead of their values.
     pub(crate) fn hide_secrets(&self, is_hiding: bool) {
-        if let Some(hide) = self.hide_secrets {
-            // SAFETY: the argument is a plain number.
-            unsafe { hide(is_hiding.into()) };
-        }
+        // SAFETY: the argument is a plain number.
+        unsafe { (self.hide_secrets)(is_hiding.into()) };
     }
 
     fn root(&self) -> Result<Handle, Win32Code> {
         let mut root = lock(&self.root);
         if *root == 0 {
-            // An older service does not send its socket path.
-            let socket = if self.socket.len() > 1 { self.socket.as_ptr() } else { null() };
-            // SAFETY: `socket` is null or NUL-terminated. A null cluster handle yields a null key.
-            let key = unsafe { (self.cluster_key)((self.open_cluster)(socket), KEY_ALL_ACCESS) };
+            // SAFETY: `socket` is NUL-terminated. A null cluster handle yields a null key.
+            let key = unsafe { (self.cluster_key)((self.open_cluster)(self.socket.as_ptr()), KEY_ALL_ACCESS) };
             if key.is_null() {
                 return Err(self.last_error());
             }

@@ -52,7 +52,7 @@ fn supervise(
     assignments: watch::Receiver<Assignment>,
     reports: watch::Sender<Report>,
 ) -> Result<(), Failure> {
-    config.enter_user(assignments.borrow().context.as_ref())?;
+    config.enter_user(&assignments.borrow().context)?;
     runtime().block_on(async {
         let mut terminate = signal(SignalKind::terminate())?;
         let is_launching = watch::Sender::new(false);

@@ -6,7 +6,8 @@ use model::level::SUPPORTED_VERSIONS;
 use model::{Version, VersionRange};
 use std::fmt;
 use std::io::{self, Read, Write};
-use std::path::Path;
+use std::os::unix::fs::MetadataExt;
+use std::path::{Path, PathBuf};
 use std::process::{Command, ExitCode, Stdio};
 use std::time::{Duration, Instant};
 
@@ -46,12 +47,46 @@ pub fn supported() -> Versions {
     }
 }
 
-/// Implements `resource-host --versions`.
+/// Implements `resource-host --versions`. A service whose host this binary cannot take over is offered no host protocol,
+/// so it refuses the hand-over while its resources still run.
 pub(crate) fn print() -> ExitCode {
-    match io::stdout().write_all(supported().to_string().as_bytes()) {
+    let mut versions = supported();
+    if check_host_of_parent().is_err() {
+        versions.host_protocols.clear();
+    }
+    match io::stdout().write_all(versions.to_string().as_bytes()) {
         Ok(()) => ExitCode::SUCCESS,
         Err(_) => ExitCode::FAILURE,
     }
+}
+
+fn check_host_of_parent() -> io::Result<()> {
+    let parent = std::os::unix::process::parent_id().cast_signed();
+    for process in os::process::all()?.iter().filter(|process| process.parent == parent) {
+        let is_argument = |index, word: &str| {
+            os::process::argument(process.pid, index).map(|found| found.as_deref() == Some(word.as_bytes()))
+        };
+        if is_argument(1, subcommands::HOST)? && !is_argument(2, VERSIONS_FLAG)? {
+            check_host(process.pid)?;
+        }
+    }
+    Ok(())
+}
+
+/// Returns the highest version that a running host supports. Fails unless that is one at which this binary runs.
+pub fn check_host(pid: i32) -> io::Result<Version> {
+    let program = PathBuf::from(format!("/proc/{pid}/exe"));
+    let identity = |path: &Path| std::fs::metadata(path).map(|file| (file.dev(), file.ino()));
+    let own = identity(Path::new("/proc/self/exe"))?;
+    let queried = identity(&program).and_then(|file| if file == own { Ok(supported()) } else { query(&program) });
+    let why = match queried.map(|versions| versions.levels.highest) {
+        Ok(version) if version >= SUPPORTED_VERSIONS.lowest => return Ok(version),
+        // The host has exited, and the next one runs this binary.
+        Err(error) if error.kind() == io::ErrorKind::NotFound => return Ok(SUPPORTED_VERSIONS.highest),
+        Ok(version) => format!("supports only functional level {version}"),
+        Err(error) => format!("does not tell its version ({error})"),
+    };
+    Err(io::Error::other(format!("the running resource host {why}, and has to be replaced: systemctl restart quorate")))
 }
 
 /// Parses the output of `--versions`, and ignores unknown lines.
@@ -65,7 +100,7 @@ fn parse(text: &str) -> Option<Versions> {
     Some(Versions { host_protocols: numbers(HOST_PROTOCOLS)?, hand_over_formats: numbers(MEMORY_FORMS)?, levels })
 }
 
-/// Runs the binary at `path` and returns the versions that it supports. Fails for a binary that predates the flag.
+/// Runs the binary at `path` and returns the versions that it supports.
 pub fn query(path: &Path) -> io::Result<Versions> {
     let mut command = Command::new(path);
     command.arg(subcommands::HOST).arg(VERSIONS_FLAG).stdin(Stdio::null()).stdout(Stdio::piped()).stderr(Stdio::null());

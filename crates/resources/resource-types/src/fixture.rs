@@ -20,7 +20,6 @@ pub(crate) fn start(type_name: &str, properties: &[(&str, Value)]) -> Start {
         pending_timeout_ms: 180_000,
         deadlock_timeout_ms: 300_000,
         separate_monitor: false,
-        level: 2,
         network_names: None,
         checkpoints: Vec::new(),
         continues: false,

@@ -2,6 +2,7 @@
 
 use crate::host as wire;
 use model::checkpoint::Checkpoint;
+use model::level::SUPPORTED_VERSIONS;
 use model::{Attempt, Epoch, GroupId, ResourceId, Value};
 use proto::DecodeError;
 use proto::checkpoint::{image_from_wire, image_to_wire};
@@ -27,7 +28,7 @@ pub fn start_to_wire(start: &Start) -> wire::Start {
         deadlock_timeout_ms: start.deadlock_timeout_ms,
         separate_monitor: start.separate_monitor,
         implementation: start.implementation.clone(),
-        functional_level: start.level,
+        functional_level: SUPPORTED_VERSIONS.highest.level.into(),
         network_names: start.network_names.clone().map(|NetworkNames { name, host, domain }| wire::NetworkNames {
             name,
             host,
@@ -71,7 +72,6 @@ pub fn start_from_wire(start: wire::Start) -> Result<Start, DecodeError> {
         deadlock_timeout_ms: start.deadlock_timeout_ms,
         separate_monitor: start.separate_monitor,
         implementation: start.implementation,
-        level: start.functional_level.max(1),
         network_names: start.network_names.map(|wire::NetworkNames { name, host, domain }| NetworkNames {
             name,
             host,
@@ -109,7 +109,6 @@ mod tests {
             pending_timeout_ms: 7,
             deadlock_timeout_ms: 8,
             separate_monitor: true,
-            level: 2,
             network_names: Some(NetworkNames {
                 name: "SHOP".into(),
                 host: "shop".into(),
@@ -135,6 +134,7 @@ mod tests {
             secrets: Secrets { values: vec!["a".into()], error: "b".into() },
         };
         let wire = start_to_wire(&start);
+        assert!(wire.functional_level >= 4, "a host of release 0.4 would follow the rules of a lower level");
         assert_eq!(start_from_wire(wire.clone()), Ok(start));
         assert_eq!(
             start_from_wire(wire::Start { group: vec![1].into(), ..wire }),

@@ -380,18 +380,6 @@ fn resource_starts_again_after_every_kind_of_end() {
     }
 }
 
-#[test]
-fn migrated_attempt_of_older_release_blocks_no_start() {
-    let mut fixture = Fixture::ready();
-    fixture.online();
-    fixture.report(RESOURCE, 1, ReportStatus::Online);
-    fixture.offline();
-    fixture.report(RESOURCE, 2, ReportStatus::HandedOver);
-    fixture.agent = Agent::from_inherited(ME, INCARNATION, fixture.agent.exported());
-    fixture.agent.set_lease(fixture.now.plus_ms(1_000), 0);
-    assert_eq!(started_attempts(&fixture.online()), [2]);
-}
-
 /// A host's release message is only valid if it lists every group that the host runs.
 #[test]
 fn group_change_is_sent_to_the_host() {

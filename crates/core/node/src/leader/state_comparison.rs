@@ -2,7 +2,7 @@
 //! state (policies 23).
 
 use cluster_state::State;
-use model::{BootTime, Version};
+use model::BootTime;
 
 const INTERVAL_MS: u64 = 600_000;
 /// With fewer nodes, no majority can identify the node that differs.
@@ -39,7 +39,7 @@ impl ComparisonTimer {
             return false;
         }
         self.next = Some(now.plus_ms(self.interval_ms));
-        state.version() >= Version::SECOND && state.config().nodes.len() >= NODES_MIN
+        state.config().nodes.len() >= NODES_MIN
     }
 
     pub fn stop(&mut self) {

@@ -9,7 +9,7 @@ use crate::host::{HostCommand, HostEvent};
 use crate::injected_faults::injected;
 use cluster_state::command::{HostInfo, HostReport, MemberCommand};
 use model::watchdog::{WatchdogStatus, WatchdogTimes};
-use model::{BootTime, Feature, Version};
+use model::{BootTime, Version};
 
 /// Interval for repeating a report that has not been applied yet.
 const REPORT_RETRY_MS: u64 = 200;
@@ -41,7 +41,7 @@ struct Request {
 }
 
 impl Node {
-    /// Declares the highest version that the present host supports.
+    /// Declares the highest version that an inherited host supports.
     pub fn set_host_version(&mut self, version: Version) {
         self.host.inherited_version = Some(version);
     }
@@ -51,12 +51,12 @@ impl Node {
         self.host.has_local_watchdog = true;
     }
 
-    pub fn host_version(&self) -> Version {
+    fn host_version(&self) -> Version {
         self.host.inherited_version.unwrap_or(self.versions.highest)
     }
 
     /// Returns what is known about the host, unless it has a request to answer.
-    pub fn host_info(&self) -> Option<HostInfo> {
+    fn host_info(&self) -> Option<HostInfo> {
         Some(HostInfo { version: self.host_version(), watchdog: self.host.request.as_ref()?.answer.clone()? })
     }
 
@@ -88,7 +88,7 @@ impl Node {
     pub(super) fn awaits_watchdog(&self) -> bool {
         let is_relied_on = self.state.armed_watchdog(self.me.node).is_some();
         let is_unknown = !self.host.is_known || self.state.host_of(self.me.node).is_none();
-        self.state.supports(Feature::HostReports) && is_unknown && (self.wants_watchdog() || is_relied_on)
+        is_unknown && (self.wants_watchdog() || is_relied_on)
     }
 
     fn wants_watchdog(&self) -> bool {
@@ -106,13 +106,9 @@ impl Node {
         let is_requested = self.host.request.as_ref().is_some_and(|request| request.times == self.host.desired);
         if !is_requested && self.cover_desired(now) {
             self.request_watchdog(effects);
-        } else if let Some(host) = self.host_info().filter(|_| is_requested && self.can_report()) {
+        } else if let Some(host) = self.host_info().filter(|_| is_requested && self.is_member()) {
             self.host.is_known |= self.ensure_reported(now, host);
         }
-    }
-
-    fn can_report(&self) -> bool {
-        self.is_member() && self.state.supports(Feature::HostReports)
     }
 
     fn refresh_desired(&mut self, now: BootTime) {
@@ -126,7 +122,7 @@ impl Node {
 
     /// Returns true once the cluster expects no more than the desired watchdog provides.
     fn cover_desired(&mut self, now: BootTime) -> bool {
-        if !self.can_report() || injected!(self.faults.change_watchdog_early) {
+        if !self.is_member() || injected!(self.faults.change_watchdog_early) {
             return true;
         }
         let both = self.state.armed_watchdog(self.me.node).zip(self.host.desired);
@@ -139,14 +135,8 @@ impl Node {
         // An answer to the predecessor may arrive after a hand-over.
         let id = u64::from(self.hand_over_count()) << 32 | u64::from(self.host.request_count);
         let times = self.host.desired;
-        let answer = if self.host_version().supports(Feature::WatchdogFencing) {
-            effects.host.push(HostCommand::SetWatchdog { request: id, times });
-            None
-        } else {
-            let too_old = WatchdogStatus::Failed("the resource host is from an earlier release".into());
-            Some(times.map_or(WatchdogStatus::Off, |_| too_old))
-        };
-        self.host.request = Some(Request { id, times, answer });
+        effects.host.push(HostCommand::SetWatchdog { request: id, times });
+        self.host.request = Some(Request { id, times, answer: None });
     }
 
     /// Returns true if the state shows `host`, and otherwise reports it. Each program reports at least once, which

@@ -7,7 +7,7 @@ use crate::host::{HostCommand, HostEvent};
 use crate::injected_faults::injected;
 use crate::input::Now;
 use cluster_state::command::{LeftoverReport, MemberCommand};
-use model::{BootTime, ClusterTime, Feature, NodeId, ResourceId};
+use model::{BootTime, ClusterTime, NodeId, ResourceId};
 use std::collections::{BTreeMap, BTreeSet};
 
 /// Interval for repeating a report that has not been applied yet.
@@ -65,7 +65,7 @@ impl Node {
 
     /// Keeps the tick at `time` from ending waits for nodes that can be reached.
     pub(super) fn block_overdue_stops(&mut self, now: Now, time: ClusterTime) {
-        if !self.state.supports(Feature::StopConfirmation) || injected!(self.faults.trust_elapsed_time) {
+        if injected!(self.faults.trust_elapsed_time) {
             return;
         }
         for node in BTreeSet::from_iter(self.state.leftover_waits_due(time).map(|(_, node)| node)) {
@@ -86,7 +86,7 @@ impl Node {
     /// Reports the result of the cleanup while this incarnation cannot join, which would imply it.
     pub(super) fn report_leftovers(&mut self, now: BootTime) {
         let has_never_run = !self.was_member && !self.is_catching_up();
-        if !has_never_run || now < self.lost.report_at || !self.state.supports(Feature::StopConfirmation) {
+        if !has_never_run || now < self.lost.report_at || !self.state.is_formed() {
             return;
         }
         let Some(unterminated) = self.lost.unterminated.clone() else { return };

@@ -9,7 +9,7 @@
 
 use crate::node::{Node, founding_voters};
 use consensus::LogLoss;
-use model::{BootTime, NodeId, Version, VoterId};
+use model::{BootTime, NodeId, VoterId};
 
 #[derive(Default)]
 pub(crate) struct StaleLogGuard {
@@ -40,7 +40,7 @@ impl Node {
     pub(crate) fn is_quarantined_survivor(&self) -> bool {
         let is_working = |node: &NodeId| self.state.active_incarnation(*node).is_some() && !self.lag.is_lagging(*node);
         let is_alone = || !self.state.config().nodes.keys().any(is_working);
-        self.state.is_kept_out_by_quarantine(self.me.node) && self.state.version() >= Version::SECOND && is_alone()
+        self.state.is_kept_out_by_quarantine(self.me.node) && is_alone()
     }
 
     /// Returns true while the node must not campaign yet.

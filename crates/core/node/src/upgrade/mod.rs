@@ -1,4 +1,3 @@
-//! Upgrade of the service while resources keep running: the hand-over, and compatibility with an older resource host.
+//! Upgrade of the service while resources keep running.
 
 pub mod hand_over;
-pub mod older_host;

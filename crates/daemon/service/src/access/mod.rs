@@ -2,7 +2,7 @@
 //! (docs/decisions/0012-access.md).
 //!
 //! The node that receives the request decides: reads by the list that it has applied, changes by the latest committed
-//! list. From functional level 3 on, `apply` checks the rights of a token again.
+//! list. `apply` checks the rights of a token again.
 
 mod authorization;
 pub(crate) mod local_connector;

@@ -2,7 +2,6 @@
 
 use crate::settings::Settings;
 use cluster_state::State;
-use model::Version;
 use std::net::SocketAddr;
 
 /// Returns one warning for each insecure aspect of how this service listens.
@@ -16,11 +15,7 @@ pub fn warnings(settings: &Settings, state: &State) -> Vec<String> {
         };
         format!("The service serves clients of other machines on {address}, in the clear, and {may}; with a token they need no port of their own: quorate access token")
     });
-    let is_first_level = state.is_formed() && state.version() < Version::SECOND;
-    let peers = Some(settings.peer_listen).filter(|address| is_first_level && is_non_loopback(address)).map(|address| {
-        format!("The nodes speak to each other in the clear, here on {address}, until the functional level is raised: quorate cluster upgrade")
-    });
-    clients.into_iter().chain(peers).collect()
+    Vec::from_iter(clients)
 }
 
 pub fn is_non_loopback(address: &SocketAddr) -> bool {

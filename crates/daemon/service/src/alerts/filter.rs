@@ -6,7 +6,7 @@ use cluster_state::outcome::{Event, Level};
 use model::message::MessageKind;
 use model::{GroupId, ObjectKind, ResourceId};
 
-/// Returns the topics of an event. At functional level 1, messages are stored as plain text and have no topic.
+/// Returns the topics of an event.
 pub fn topics_of(event: &Event) -> &'static [Topic] {
     // Requested operations are only informational, so a higher level means an unplanned one.
     let is_serious = event.level > Level::Information;

@@ -23,7 +23,6 @@ use api::alert::{Alert, Delivery};
 use backlog::{Backlog, DueDelivery};
 use cluster_state::outcome::Level;
 use message::Message;
-use model::Version;
 use progress::Progress;
 use std::collections::BTreeMap;
 use std::sync::Arc;
@@ -85,8 +84,7 @@ struct DeliveryOutcome {
 
 impl AlertDispatcher {
     async fn poll(&mut self, published: &Arc<PublishedState>) {
-        // Below that functional level, the leader may run a release without alerts.
-        if published.state.version() < Version::SECOND || !self.api.is_confirmed_leader(published) {
+        if !self.api.is_confirmed_leader(published) {
             self.queues.retain(|_, queue| queue.in_flight);
             if self.queues.is_empty() {
                 progress::release_sender_lock(&self.api, &published.state).await;

@@ -10,7 +10,8 @@ use crate::runtime::published_state::PublishedState;
 use crate::system::clock::boot_time;
 use api::alert::{Alert, Choice, Topic};
 use cluster_state::outcome::Level;
-use model::{BootTime, NodeId, Version};
+use model::level::SUPPORTED_VERSIONS;
+use model::{BootTime, NodeId};
 use std::sync::Arc;
 use std::time::Duration;
 use tokio::time::{MissedTickBehavior, interval, sleep};
@@ -37,7 +38,8 @@ pub async fn watch(api: ClientApi) {
     loop {
         ticks.tick().await;
         let (published, now) = (api.router.latest.get(), boot_time());
-        if published.state.version() < Version::SECOND {
+        // Such a state does not show the alerts yet.
+        if !published.state.is_formed() || published.state.version() < SUPPORTED_VERSIONS.lowest {
             continue;
         }
         if published.status.leader.is_some() {

@@ -11,7 +11,7 @@ use cluster_state::command::{Command, LogCommand, RegistryCommand, ResourceComma
 use cluster_state::outcome::Reply;
 use model::limit::milliseconds;
 use model::message::capitalized;
-use model::{Refusal, Request, Version, Win32Code, shell_word};
+use model::{Refusal, Request, Win32Code, shell_word};
 use ocf::{AgentMetadata, MetadataError, check_allowed, read_metadata};
 use resource_schema::ocf::AgentName;
 use std::collections::BTreeMap;
@@ -116,9 +116,6 @@ impl ClientApi {
         let exists = state.resolve_type(type_name).is_ok();
         // A request that creates a type with an explicit implementation does not need an agent.
         let is_optional = exists || matches!(command, Command::ResourceType(_));
-        if state.version() < Version::SECOND {
-            return if is_optional { Ok(None) } else { Err(level_too_low(state, type_name)) };
-        }
         if has_agent_metadata(state, type_name) {
             return Ok(None);
         }
@@ -144,10 +141,6 @@ impl ClientApi {
                 return Err(Refusal::new(Win32Code::ERROR_INVALID_DATA, capitalized(&why)).next(LIST_AGENTS_COMMAND));
             }
         };
-        if state.version() < Version::THIRD && ocf::needs_promotion(&agent, &definition) {
-            let message = format!("{agent} runs as copies of which one is promoted, and that needs functional level 3");
-            return Err(Refusal::new(Win32Code::ERROR_NOT_SUPPORTED, message).next("quorate cluster upgrade"));
-        }
         check_allowed(&agent).map_err(|refused| {
             let next = refused
                 .replacement
@@ -209,14 +202,6 @@ fn suggest_replacement(command: &Command, type_name: &str) -> Option<String> {
     let Command::Resource(ResourceCommand::Create { group, name, .. }) = command else { return None };
     let [name, group, type_name] = [name, group, type_name].map(shell_word);
     Some(format!("quorate resource create {name} --group {group} --type {type_name}"))
-}
-
-fn level_too_low(state: &State, type_name: &str) -> Refusal {
-    let message = format!(
-        "There is no resource type {type_name:?}: agents are resource types from functional level 2 on, and the cluster runs at {}",
-        state.version()
-    );
-    Refusal::new(Win32Code::ERROR_CLUSTER_RESOURCE_TYPE_NOT_FOUND, message).next("quorate cluster upgrade --check")
 }
 
 fn type_not_found(why: String) -> Refusal {

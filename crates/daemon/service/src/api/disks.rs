@@ -11,7 +11,6 @@ use model::{Epoch, NodeId, fold};
 use proto::client::{Disk, DiskPath, DisksReply, FileSystem, MissingNode};
 use std::time::Duration;
 use tokio::time::timeout;
-use tonic::Code;
 
 /// Timeout for the process that lists the local disks. The process itself skips disks that do not respond.
 const LOCAL_TIMEOUT: Duration = Duration::from_secs(6);
@@ -76,7 +75,6 @@ pub async fn list_all(router: &Router, me: NodeId) -> DisksReply {
             }
             match timeout(PEER_TIMEOUT, forwarder.disks(node)).await {
                 Ok(Ok(reply)) => reply,
-                Ok(Err(status)) if status.code() == Code::Unimplemented => missing(name, "it runs an older version"),
                 Ok(Err(status)) => missing(name, status.message()),
                 Err(_) => missing(name, "it does not answer"),
             }

@@ -7,7 +7,7 @@ use crate::runtime::published_state::PublishedState;
 use bytes::Bytes;
 use cluster_state::State;
 use cluster_state::command::{LogCommand, MemberCommand, NewNode, VaultCommand};
-use model::{NodeId, NodeKeys, Reason, Refusal, Requester, Version, Win32Code};
+use model::{NodeId, NodeKeys, Reason, Refusal, Requester, Win32Code};
 use proto::client as wire;
 use wire::change_membership_request::Change;
 
@@ -37,7 +37,7 @@ impl ClientApi {
         // Do not use the id from the command: an earlier attempt of this request may have been applied with a different
         // one.
         let node = after.state.resolve_node(&name)?;
-        if let (Some(keys), true) = (keys, after.state.version() >= Version::SECOND) {
+        if let Some(keys) = keys {
             self.router
                 .execute(new_request_id().into(), LogCommand::Vault(VaultCommand::NodeKeys { node, keys, pass: None }))
                 .await?;

@@ -19,7 +19,6 @@ mod name_server;
 mod node_controls;
 mod plan;
 mod query;
-mod replica_restart;
 mod replicate;
 pub mod resource_control;
 pub mod resource_log;

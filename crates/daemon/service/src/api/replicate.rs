@@ -3,7 +3,7 @@
 use crate::api_handle::ClientApi;
 use cluster_state::State;
 use cluster_state::command::{MemberCommand, ReplicaCommand};
-use model::{Attempt, Feature, NodeId, Refusal, ResourceId, Version, Win32Code};
+use model::{Attempt, NodeId, Refusal, ResourceId, Win32Code};
 use replication::request::{AgentNode, AgentView, Assignment, Context, Operation, Request};
 use replication::{Change, Record};
 use resource_schema::types::postgresql::{CLIENT_AUTHENTICATION, REPLAY_LAG_MAX, SETTINGS};
@@ -27,11 +27,8 @@ pub(super) async fn answer(api: &ClientApi, log_request: model::Request, json: &
         Operation::Submit(change) => {
             // Only an administrator's changes have a requester whom the events should name.
             let (resource, log_request) = match change {
-                Change::Force { .. } => (resolve_replicated(&api.router.read().await?.state, &resource)?, log_request),
-                Change::Rebuild { node } => {
-                    let latest = api.router.read().await?;
-                    check_can_rebuild(&latest.state, NodeId(node))?;
-                    (resolve_replicated(&latest.state, &resource)?, log_request)
+                Change::Force { .. } | Change::Rebuild { .. } => {
+                    (resolve_replicated(&api.router.read().await?.state, &resource)?, log_request)
                 }
                 _ => (resolve_copy(api, &resource, attempt).await?, log_request.id.into()),
             };
@@ -41,20 +38,6 @@ pub(super) async fn answer(api: &ClientApi, log_request: model::Request, json: &
     }
 }
 
-/// An older node would stop at the entry, and the supervisor of an older resource host would ignore the request.
-fn check_can_rebuild(state: &State, node: NodeId) -> Result<(), Refusal> {
-    state.check_level(Feature::ReplicaDetails.since())?;
-    let is_older = has_older_host(state, node);
-    let Some(name) = state.config().nodes.get(&node).map(|node| &node.name).filter(|_| is_older) else { return Ok(()) };
-    let message = format!("The resource host of {name} is from an earlier release; restart the service there first");
-    Err(Refusal::new(Win32Code::ERROR_NOT_SUPPORTED, message).next("quorate status"))
-}
-
-pub(super) fn has_older_host(state: &State, node: NodeId) -> bool {
-    state.host_of(node).is_some_and(|host| !host.version.supports(Feature::ReplicaDetails))
-}
-
-/// Also keeps the command from a cluster of a lower functional level, which has no copies.
 async fn resolve_copy(api: &ClientApi, name: &str, attempt: u64) -> Result<ResourceId, Refusal> {
     let find = |state: &State| {
         let copy = state.resolve_resource(name)?;
@@ -73,7 +56,7 @@ fn resolve_replicated(state: &State, name: &str) -> Result<ResourceId, Refusal> 
         .map(|id| state.config().resources[&id].group)
         .or_else(|_| state.resolve_group(name))?;
     match state.replicated_resources_for(group)[..] {
-        [only] if state.version() >= Version::THIRD => Ok(only),
+        [only] => Ok(only),
         _ => Err(not_replicated()),
     }
 }
@@ -93,7 +76,7 @@ async fn watch(
     let (mut latest, deadline) = (api.router.latest.clone(), Instant::now() + WATCH_TIMEOUT);
     loop {
         let current = assignment(&latest.get().state, copy, attempt)?;
-        if known.is_none_or(|known| !current.is_known_as(known)) || Instant::now() >= deadline {
+        if known != Some(&current) || Instant::now() >= deadline {
             return Ok(current);
         }
         sleep(POLL_INTERVAL).await;
@@ -111,9 +94,9 @@ fn assignment(state: &State, copy: ResourceId, attempt: u64) -> Result<Assignmen
     let replica = record.replicas.get(&node.0).cloned().unwrap_or_default();
     let upstream = instruction.action.upstream();
     Ok(Assignment {
-        context: Some(Context {
+        context: Context {
             is_in_maintenance: state.is_replica_in_maintenance(copy),
-            is_adopting: record.timeline == 0 && state.version().supports(Feature::ReplicaDetails),
+            is_adopting: record.timeline == 0,
             discard: replica.discard,
             mount_points: replica.mount_points,
             abandoned_timelines: record.abandoned_timelines.clone(),
@@ -121,7 +104,7 @@ fn assignment(state: &State, copy: ResourceId, attempt: u64) -> Result<Assignmen
             upstream_port: upstream.and_then(|upstream| record.replicas.get(&upstream)?.report.details.port),
             is_switching_over: state.is_switching_over(original),
             is_ipv6: state.config().nodes.get(&node).is_some_and(|node| node.address.starts_with('[')),
-        }),
+        },
         upstream_hosts: upstream.map(|upstream| hosts(state, node, NodeId(upstream))).unwrap_or_default(),
         instruction,
         settings: start.list(SETTINGS).to_vec(),

@@ -7,7 +7,7 @@ use crate::runtime::published_state::PublishedState;
 use cluster_state::State;
 use host_proto::host::Start;
 use host_proto::start_to_wire;
-use model::{NodeId, Refusal, ResourceId, Version, Win32Code};
+use model::{NodeId, Refusal, ResourceId, Win32Code};
 use proto::client::{ControlResourceReply, ControlResourceRequest};
 use resource_schema::control_codes::{CALL_AGENT, is_internal};
 
@@ -63,15 +63,10 @@ pub(super) async fn send_to(
     if node == api.me() {
         return Ok(handle_locally(api, request).await);
     }
-    match api.router.forwarder.control_resource(node, request).await {
-        Ok(reply) => Ok(reply),
-        // That node runs a release without resource libraries.
-        Err(status) if status.code() == tonic::Code::Unimplemented => Ok(ControlResourceReply::by_default()),
-        Err(status) => {
-            let message = format!("The node that handles the control code does not answer: {}", status.message());
-            Err(Refusal::new(Win32Code::ERROR_HOST_NODE_NOT_AVAILABLE, message).next("quorate node list"))
-        }
-    }
+    api.router.forwarder.control_resource(node, request).await.map_err(|status| {
+        let message = format!("The node that handles the control code does not answer: {}", status.message());
+        Refusal::new(Win32Code::ERROR_HOST_NODE_NOT_AVAILABLE, message).next("quorate node list")
+    })
 }
 
 /// Handles a control code on the chosen node. Its resource host calls the library, and opens it first if the resource
@@ -127,7 +122,5 @@ fn is_built_in(published: &PublishedState, request: &ControlResourceRequest) -> 
 fn is_handled_by_host(state: &State, request: &ControlResourceRequest) -> bool {
     let resource = state.resolve_resource(&request.resource).ok().and_then(|id| state.config().resources.get(&id));
     let known = resource.and_then(|resource| resource_schema::implementation(&resource.type_name));
-    known.is_some_and(|known| known.has_control(request.code))
-        && request.code != CALL_AGENT
-        && state.version() >= Version::SECOND
+    known.is_some_and(|known| known.has_control(request.code)) && request.code != CALL_AGENT
 }

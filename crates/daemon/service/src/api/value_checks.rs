@@ -1,5 +1,5 @@
-//! Refuses private properties that can work on no node, a restart that cannot apply them, and the deletion of a secret
-//! that is in use. The state machine does not, because nodes of different releases would disagree.
+//! Refuses private properties that can work on no node, and the deletion of a secret that is in use. The state machine
+//! does not, because its decisions cannot change within a functional level.
 
 use crate::vault::{no_such_secret, refuse_in_command_line};
 use api::record::{RecordKind, SECRETS};
@@ -9,7 +9,7 @@ use cluster_state::command::{
 };
 use model::fold::{Folded, fold};
 use model::hive::join;
-use model::{Refusal, Value, Version, Win32Code, secret, shell_word};
+use model::{Refusal, Value, Win32Code, secret, shell_word};
 use resource_schema::Start;
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -18,7 +18,6 @@ pub(super) fn applies_to(command: &Command) -> bool {
         Command::Resource(ResourceCommand::SetProperties { scope, .. })
         | Command::ResourceType(ResourceTypeCommand::SetProperties { scope, .. }) => *scope == PropertyScope::Private,
         Command::Registry(RegistryCommand::DeleteKey { path, .. }) => RecordKind::of(path) == Some(RecordKind::Secret),
-        Command::Resource(ResourceCommand::Restart { .. }) => true,
         Command::Transaction(transaction) => transaction.steps.iter().any(applies_to),
         _ => false,
     }
@@ -75,15 +74,10 @@ fn check_step(state: &State, created: &Created<'_>, step: &Command) -> Result<()
         Command::Registry(RegistryCommand::DeleteKey { path, .. }) if state.hive().key(path).is_some() => {
             return check_unused(state, path);
         }
-        Command::Resource(ResourceCommand::Restart { resource }) => {
-            return super::replica_restart::check(state, resource);
-        }
         _ => return Ok(()),
     };
-    if state.version() >= Version::THIRD {
-        let type_name = start.as_ref().map_or("", |start| &start.type_name);
-        changes.iter().try_for_each(|change| check_references(state, created, type_name, change))?;
-    }
+    let type_name = start.as_ref().map_or("", |start| &start.type_name);
+    changes.iter().try_for_each(|change| check_references(state, created, type_name, change))?;
     start.map_or(Ok(()), |start| check_values(state, start, changes))
 }
 

@@ -13,8 +13,7 @@ const TAG_BYTES: usize = 32;
 /// Derived keys by the other node's public key. Derivation is slow enough to matter with many nodes.
 pub type KeyCache = BTreeMap<PublicKey, Option<hmac::Key>>;
 
-/// The HMAC keys that this node shares with each other node. If empty, nothing is authenticated, as at the first
-/// functional level.
+/// The HMAC keys that this node shares with each other node. If empty, nothing is authenticated.
 #[derive(Default)]
 pub struct Authenticator {
     /// Every node, with the shared key if its public key is known.

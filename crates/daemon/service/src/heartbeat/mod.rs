@@ -430,7 +430,7 @@ impl HeartbeatThread {
             }
         }
         self.path_selector.record(from, source, single_network);
-        // Raft accepts only authenticated senders, at every functional level.
+        // Raft accepts only authenticated senders.
         if let Some(beat) = beat.filter(|_| envelope.has_tag() && self.authenticator.has_key_for(from))
             && let Some(request) = self.shared.beats.receive(beat)
         {

@@ -14,7 +14,7 @@ use tokio::net::{UdpSocket, lookup_host};
 use tokio::time::{Instant, sleep, timeout_at};
 
 /// First byte of a probe, which is padded to the size under test, and of its reply, which is not. The cluster instance
-/// and a number follow. Programs that do not know the probe ignore it.
+/// and a number follow.
 const PROBE: u8 = b'P';
 const REPLY: u8 = b'A';
 const HEADER_BYTES: usize = 1 + 16 + 8;

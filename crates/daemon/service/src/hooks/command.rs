@@ -5,7 +5,7 @@ use crate::system::subprocess::shell;
 use api::stored::{number, text};
 use api::{hooks, keys};
 use model::hive::Key;
-use model::{ObjectKind, Value, Version, property};
+use model::{ObjectKind, Value, property};
 use os::ProgramError;
 use serde::{Deserialize, Serialize};
 use std::time::Duration;
@@ -23,7 +23,7 @@ pub(super) struct GroupHooks {
 
 impl GroupHooks {
     /// Returns `None` for a group without hooks.
-    pub fn read(group: &Key, version: Version) -> Option<GroupHooks> {
+    pub fn read(group: &Key) -> Option<GroupHooks> {
         let [on_active, on_standby] =
             [hooks::ON_ACTIVE, hooks::ON_STANDBY].map(|name| text(group, name).trim().to_owned());
         if on_active.is_empty() && on_standby.is_empty() {
@@ -38,7 +38,7 @@ impl GroupHooks {
             user: text(group, hooks::USER).trim().into(),
             timeout_ms: number(group, hooks::TIMEOUT).unwrap_or(default_ms),
             style: match number(group, hooks::STYLE) {
-                Some(1) if version >= Version::FOURTH => Style::Keepalived,
+                Some(1) => Style::Keepalived,
                 _ => Style::Owner,
             },
         })

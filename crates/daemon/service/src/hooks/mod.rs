@@ -15,8 +15,8 @@ use cluster_state::State;
 use cluster_state::command::{HookFailure, MemberCommand};
 use cluster_state::config::GroupKind;
 use command::GroupHooks;
+use model::GroupId;
 use model::hive::{Key, diff_subkeys};
-use model::{GroupId, Version};
 use os::Durability::Durable;
 use role::{Membership, Role, Style, next_role};
 use serde::{Deserialize, Serialize};
@@ -126,7 +126,7 @@ impl Runner {
     fn due(&mut self, published: &PublishedState, is_stopped: bool) -> Vec<(GroupId, Notified)> {
         let (state, me, incarnation) = (&published.state, self.api.me(), self.api.incarnation);
         let is_member = state.active_incarnation(me) == Some(incarnation);
-        if is_member && state.version() >= Version::THIRD {
+        if is_member {
             self.read_configuration(state);
         }
         let membership = match is_member && self.api.contacts.lease_until() > boot_time() {
@@ -158,7 +158,7 @@ impl Runner {
                 GroupKind::Template { .. } => false,
                 GroupKind::Copy { node, .. } => node == self.api.me(),
             };
-            match new.filter(|_| may_run_here).and_then(|key| GroupHooks::read(key, state.version())) {
+            match new.filter(|_| may_run_here).and_then(GroupHooks::read) {
                 Some(hooks) => self.configured.insert(id, hooks),
                 None => self.configured.remove(&id),
             };

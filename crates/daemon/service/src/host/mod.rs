@@ -17,8 +17,7 @@ use controls::HostControls;
 use descriptions::DescriptionSender;
 use host_proto::host as wire;
 use host_proto::{attempts_to_wire, start_to_wire};
-use model::level::SUPPORTED_VERSIONS;
-use model::{BootTime, Feature, Guid, Incarnation, NodeId, ResourceId, Version, Win32Code};
+use model::{BootTime, Guid, Incarnation, NodeId, ResourceId};
 use node::{FreezeCommand, HostCommand};
 use reader::{ReaderContext, read_host};
 use resource_host::launch::{Launched, LeaseSender, launch};
@@ -28,9 +27,8 @@ use resource_schema::Start;
 use rustix::process::{Pid, WaitOptions, waitpid};
 use std::io::Result;
 use std::os::fd::{AsFd, BorrowedFd};
-use std::os::unix::fs::MetadataExt;
 use std::os::unix::net::UnixStream;
-use std::path::{Path, PathBuf};
+use std::path::PathBuf;
 use std::process::Child;
 use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, AtomicU32, Ordering};
@@ -145,8 +143,6 @@ pub struct Host {
     peers: Vec<String>,
     /// Name server at which names are registered; `None` while unknown.
     name_server: Option<wire::NameServer>,
-    /// The highest version that the current host supports.
-    version: Version,
 }
 
 impl Host {
@@ -166,7 +162,6 @@ impl Host {
         let RunningHost { pid, protocol, socket, lease, peers, unread } = running;
         let mut host = Host::unconnected(settings, peers, events, runtime);
         host.protocol = Arc::new(AtomicU32::new(protocol));
-        host.version = version_of(pid);
         host.connect(HostProcess::Inherited(pid), pid, socket, lease, unread, heartbeats)?;
         Ok(host)
     }
@@ -184,16 +179,11 @@ impl Host {
             is_closed: Arc::default(),
             peers,
             name_server: None,
-            version: SUPPORTED_VERSIONS.highest,
         }
     }
 
     pub fn node(&self) -> NodeId {
         self.settings.node
-    }
-
-    pub fn version(&self) -> Version {
-        self.version
     }
 
     pub fn pid(&self) -> HostPid {
@@ -206,7 +196,6 @@ impl Host {
 
     /// Starts a new host. Any previous one must be gone, with everything that it ran.
     pub fn restart(&mut self, heartbeats: &Heartbeats) -> Result<()> {
-        self.version = SUPPORTED_VERSIONS.highest;
         let Launched { child, socket, lease } = launch(&self.settings.state_dir, self.settings.incarnation)?;
         let pid = child.id();
         crate::system::open_files_limit::restore_for_child(pid);
@@ -327,10 +316,7 @@ impl Host {
     pub fn send(&self, command: HostCommand, state: &State) {
         let all_nodes_are_members = || !state.is_any_node_down();
         self.send_message(match command {
-            HostCommand::Start(mut spec) => {
-                node::upgrade::older_host::adapt(&mut spec, self.version);
-                ToHost::Start(start_to_wire(&spec))
-            }
+            HostCommand::Start(spec) => ToHost::Start(start_to_wire(&spec)),
             HostCommand::Stop { resource, attempt } => ToHost::Stop(wire::Stop {
                 resource: id_to_wire(resource),
                 attempt: attempt.0,
@@ -355,7 +341,7 @@ impl Host {
                 ToHost::SetWatchdog(wire::SetWatchdog { request, times: times.map(proto::watchdog::times_to_wire) })
             }
             HostCommand::Announce => ToHost::Announce(proto::log::Nothing {}),
-            // Hosts of every version understand this form: the attempt is known, so nothing is started.
+            // The attempt is known, so nothing is started.
             HostCommand::ChangeGroup { resource, attempt, group, epoch } => ToHost::Start(wire::Start {
                 resource: id_to_wire(resource),
                 attempt: attempt.0,
@@ -366,7 +352,7 @@ impl Host {
         });
     }
 
-    /// Sends changed properties of a running attempt. An older host ignores the message.
+    /// Sends changed properties of a running attempt.
     pub fn send_change(&self, start: &Start) {
         self.send_message(ToHost::Change(start_to_wire(start)));
     }
@@ -400,23 +386,13 @@ impl Host {
         self.name_server = Some(server);
     }
 
-    /// Sends a control code. Answered locally for a host of an earlier release, which runs no libraries and would not
-    /// respond.
     pub fn control(&self, request: wire::Control, state: &State) {
-        if !self.version.supports(Feature::HostControls) {
-            let (call, code) = (request.call, Win32Code::ERROR_INVALID_FUNCTION.number());
-            return self.settings.controls.complete(wire::Controlled { call, code, ..wire::Controlled::default() });
-        }
         let resource = request.resource[..].try_into().ok().map(|id| ResourceId(Guid(id)));
         let timeouts = resource.and_then(|resource| timeouts(state, resource));
         self.send_message(ToHost::Control(wire::Control { timeouts, ..request }));
     }
 
     pub fn prepare_receive(&self, request: wire::Receive) {
-        if !self.version.supports(Feature::HostControls) {
-            let (code, output) = (Win32Code::ERROR_INVALID_FUNCTION.number(), "its resource host is older".into());
-            return self.settings.controls.complete(wire::Controlled { call: request.call, code, output, size: 0 });
-        }
         self.send_message(ToHost::Receive(request));
     }
 
@@ -483,18 +459,4 @@ async fn write_frames(mut socket: OwnedWriteHalf, mut outgoing: mpsc::UnboundedR
     }
     // Dropping this half is not enough: the host must see end of stream now.
     drop(socket.shutdown().await);
-}
-
-/// Returns the highest version that the running host supports. One that cannot be asked counts as the oldest.
-fn version_of(pid: u32) -> Version {
-    let program = PathBuf::from(format!("/proc/{pid}/exe"));
-    // A host runs the same file as this program after a reload without an upgrade.
-    let identity = |path: &Path| std::fs::metadata(path).map(|file| (file.dev(), file.ino())).ok();
-    if identity(&program).is_some_and(|file| Some(file) == identity(Path::new("/proc/self/exe"))) {
-        return SUPPORTED_VERSIONS.highest;
-    }
-    resource_host::versions::query(&program).map(|versions| versions.levels.highest).unwrap_or_else(|error| {
-        tracing::warn!(%error, "the version of the resource host is not known, so it gets no newer settings");
-        Version::FIRST
-    })
 }

@@ -252,6 +252,8 @@ fn open(start: &StartOptions, settings: Settings) -> Result<(OpenedService, Opti
 /// Resumes after a hand-over, with the predecessor's lock, connections and incarnation (leases 15).
 fn resume(start: &StartOptions, settings: Settings, mut inherited: Inherited) -> Result<OpenedService, Failure> {
     inherited.check(&settings)?;
+    let host = inherited.host()?;
+    let host_version = resource_host::versions::check_host(host.pid.cast_signed())?;
     let listeners = Listeners::bind(&settings, Some(&mut inherited))?;
     let mut context = ServiceContext::new(settings, inherited.identity()?, &start.page)?;
     context.inheritance = Some(inherited.inheritance()?);
@@ -260,7 +262,8 @@ fn resume(start: &StartOptions, settings: Settings, mut inherited: Inherited) ->
     // Everything that the predecessor acknowledged precedes the start of this program.
     let locked_at = boot_time();
     let log = log.with_mark(log_loss::second_mark(&start.settings)?);
-    let opened = OpenedService::load(context, listeners, log, locked_at, EarlierHost::Inherited(inherited.host()?))?;
+    let mut opened = OpenedService::load(context, listeners, log, locked_at, EarlierHost::Inherited(host))?;
+    opened.node.set_host_version(host_version);
     let before = inherited.predecessor_version();
     tracing::info!(before, now = model::PRODUCT_VERSION, "took over from the previous program");
     Ok(opened)
@@ -303,7 +306,9 @@ fn start(
     let logs = ResourceLogs::start(&context.settings.state_dir, router.latest.clone());
     let settings = context.host_settings(logs.clone(), router.controls.clone(), descriptions);
     let host = start_host(host, settings, &peers, &heartbeats, events.clone(), runtime)?;
-    describe_host(&mut node, &host);
+    if resource_host::configured_watchdog().is_some() {
+        node.enable_local_watchdog();
+    }
     let vault = Vault::new(context.me.node, context.instance, secret.clone(), router.clone());
     let witnesses = WitnessStores::new(vault.clone(), runtime.handle().clone());
     let api = ClientApi {
@@ -371,14 +376,6 @@ fn start_host(
             host
         }
     })
-}
-
-/// Tells the core what it can expect of the host.
-fn describe_host(node: &mut Node, host: &Host) {
-    node.set_host_version(host.version());
-    if resource_host::configured_watchdog().is_some() {
-        node.enable_local_watchdog();
-    }
 }
 
 fn start_peers(context: &ServiceContext, node: &mut Node, router: &Router, runtime: &Runtime) -> Peers {

@@ -12,9 +12,9 @@ use crate::peers::tunnel::FRAME_QUEUE_CAPACITY;
 use bytes::Bytes;
 use cluster_state::State;
 use cluster_state::command::MemberCommand;
-use cluster_state::runtime::{Migration, MigrationStage, ResourceRuntime};
+use cluster_state::runtime::{Migration, MigrationStage};
 use libvirt::migration::Stage;
-use model::{Feature, ResourceId, ResourceState};
+use model::ResourceId;
 use peer_proto::peer::MachineFrame;
 use resource_host::qmp::QmpConnection;
 use resource_types::MACHINE_MEMORY;
@@ -196,25 +196,14 @@ impl LiveMigrations {
 
     /// Returns when the move can no longer be cancelled, so that the machine may leave this node.
     pub(super) async fn begin_switchover(&self, id: ResourceId, migration: Migration) {
-        let (published, node, feature) = (self.api.router.latest.get(), self.api.me(), Feature::MigrationChecks);
-        // An older host takes a domain that leaves while it is online for a failure.
-        if published.state.supports(feature)
-            && published.state.host_of(node).is_some_and(|host| host.version >= feature.since())
-        {
-            let command = MemberCommand::SwitchingOver {
-                node,
-                incarnation: self.api.incarnation,
-                resource: id,
-                attempt: migration.attempt,
-            };
-            self.propose_while(id, migration, command, |stage| stage == MigrationStage::Copying).await;
-            return self
-                .wait_until(|state| stage_in(state, id, migration) == Some(MigrationStage::SwitchingOver))
-                .await;
-        }
-        self.report_copy_result(id, migration, "").await;
-        let is_stopping = |runtime: &ResourceRuntime| runtime.state == ResourceState::OfflinePending;
-        self.wait_until(|state| state.resource_runtime(id).is_some_and(is_stopping)).await;
+        let command = MemberCommand::SwitchingOver {
+            node: self.api.me(),
+            incarnation: self.api.incarnation,
+            resource: id,
+            attempt: migration.attempt,
+        };
+        self.propose_while(id, migration, command, |stage| stage == MigrationStage::Copying).await;
+        self.wait_until(|state| stage_in(state, id, migration) == Some(MigrationStage::SwitchingOver)).await;
     }
 
     /// Reports the result of the copy, unless the cluster has one.

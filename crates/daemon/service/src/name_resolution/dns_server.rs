@@ -8,7 +8,7 @@ use ::api::keys;
 use cluster_state::State;
 use dns::{Key, NameServer};
 use host_proto::host as wire;
-use model::{Refusal, Version};
+use model::Refusal;
 use std::time::Duration;
 use tokio::time::sleep;
 
@@ -81,8 +81,7 @@ pub(crate) async fn watch(api: ClientApi) {
         let state = &latest.get().state;
         // Retry after an error: this node may be able to decrypt the key by now.
         let had_problem = last_sent.as_ref().is_some_and(|server| !server.problem.is_empty());
-        // Below that functional level, Network Names are not registered.
-        if (followed.has_changed(state) || had_problem) && state.version() >= Version::SECOND {
+        if followed.has_changed(state) || had_problem {
             let server = for_host(&api.vault, state);
             if last_sent.as_ref() != Some(&server) {
                 api.router.events.send(Event::NameServer(server.clone()));

@@ -3,7 +3,6 @@
 
 use crate::api_handle::ClientApi;
 use cluster_state::{KnownName, State};
-use model::Version;
 use os::Durability::Durable;
 use rustix::fs::{Gid, Mode, Uid, XattrFlags, fchmod, fchown, fgetxattr, flistxattr, fsetxattr};
 use std::fs::{self, File};
@@ -69,8 +68,7 @@ pub fn forget(cluster: &str) -> Result<()> {
 
 /// Returns the lines that the file should have; none if the feature is off.
 fn lines(state: &State) -> Vec<String> {
-    let is_enabled = state.version() >= Version::SECOND && state.name_server().hosts_file;
-    if is_enabled { state.known_names().iter().flat_map(lines_of).collect() } else { Vec::new() }
+    if state.name_server().hosts_file { state.known_names().iter().flat_map(lines_of).collect() } else { Vec::new() }
 }
 
 fn lines_of(known: &KnownName) -> Vec<String> {

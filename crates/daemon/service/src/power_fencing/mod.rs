@@ -17,7 +17,7 @@ use cluster_state::{FENCING_DELAY_MS, State};
 use error::FenceError;
 use fence_agent::{FenceAgent, PowerState};
 use model::health::HealthFault;
-use model::{BootTime, Incarnation, NodeId, Version};
+use model::{BootTime, Incarnation, NodeId};
 use node::Input;
 use proto::client::{Finding, Severity};
 use silence::SilenceTimer;
@@ -48,7 +48,7 @@ pub async fn watch(api: ClientApi) {
         let (published, now) = (api.router.latest.get(), boot_time());
         let state = &published.state;
         timer.observe(now, api.contacts.quorum_confirmed(), state.members().delay_ms);
-        if state.version() < Version::SECOND || !api.is_confirmed_leader(&published) || !timer.is_awake() {
+        if !api.is_confirmed_leader(&published) || !timer.is_awake() {
             continue;
         }
         attempts.retain(|_, (started_at, task)| !task.is_finished() || now < started_at.plus_ms(RETRY_INTERVAL_MS));

@@ -139,8 +139,7 @@ impl Job {
         let directory = self.directory.canonicalize()?;
         fs::write(directory.join("command"), command)?;
         fs::write(directory.join("run"), WRAPPER)?;
-        // Earlier releases expect the line break.
-        let started_by = format!("{}\n {}", boot_id()?, self.incarnation);
+        let started_by = format!("{} {}", boot_id()?, self.incarnation);
         // Durable before the command starts, or a reboot would repeat it.
         let mut started = File::create_new(directory.join("started"))?;
         started.write_all(started_by.as_bytes()).and_then(|()| started.sync_all())?;

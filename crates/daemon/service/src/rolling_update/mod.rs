@@ -1,9 +1,7 @@
 //! This node's part in a rolling update: when it is its turn, it makes the checks, runs each command as a [`job`], and
-//! reports the result. It continues after its reboot. The state machine decides everything else, except at
-//! [`level_3`].
+//! reports the result. It continues after its reboot. The state machine decides everything else.
 
 mod job;
-mod level_3;
 
 use crate::api_handle::ClientApi;
 use crate::peers::new_request_id;
@@ -11,7 +9,6 @@ use crate::runtime::published_state::PublishedState;
 use api::rolling_update::{KEY, UpdateRun, UpdateStep};
 use cluster_state::State;
 use cluster_state::command::{MemberCommand, StepOutcome, UpdateStepReport};
-use model::Feature;
 use std::sync::Arc;
 use std::time::Duration;
 use tokio::time::{Instant, sleep};
@@ -25,7 +22,6 @@ const REVALIDATE_INTERVAL: Duration = Duration::from_secs(5);
 pub async fn watch(api: ClientApi) {
     let mut latest = api.router.latest.clone();
     let mut step_seen = (0, Instant::now());
-    let mut driver = level_3::Driver::default();
     loop {
         sleep(POLL_INTERVAL).await;
         if latest.get().state.active_update().is_none() {
@@ -40,21 +36,13 @@ pub async fn watch(api: ClientApi) {
         if step_seen.0 != run.revision {
             step_seen = (run.revision, Instant::now());
         }
-        let elapsed = step_seen.1.elapsed();
-        let is_my_turn = published.state.node_in_turn(&run) == Some(api.me()) && api.is_member(&published.state);
-        let outcome = if is_my_turn { perform_step(&api, &published, &run, elapsed).await } else { None };
-        let result = match outcome {
-            _ if !published.state.supports(Feature::RollingUpdates) => {
-                driver.advance(&api, &published, &run, is_my_turn, outcome, elapsed).await
-            }
-            Some(outcome) => {
-                let report =
-                    UpdateStepReport { node: api.me(), incarnation: api.incarnation, revision: run.revision, outcome };
-                api.router.execute(new_request_id().into(), MemberCommand::UpdateStep(report).into()).await.map(drop)
-            }
-            None => Ok(()),
-        };
-        if let Err(refusal) = result {
+        if published.state.node_in_turn(&run) != Some(api.me()) || !api.is_member(&published.state) {
+            continue;
+        }
+        let Some(outcome) = perform_step(&api, &published, &run, step_seen.1.elapsed()).await else { continue };
+        let report = UpdateStepReport { node: api.me(), incarnation: api.incarnation, revision: run.revision, outcome };
+        let command = MemberCommand::UpdateStep(report).into();
+        if let Err(refusal) = api.router.execute(new_request_id().into(), command).await {
             tracing::debug!(%refusal, "the update cannot continue now; retrying");
         }
     }

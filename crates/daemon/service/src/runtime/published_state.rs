@@ -2,7 +2,6 @@
 
 use api::keys::Object;
 use cluster_state::State;
-use cluster_state::command::HostInfo;
 use cluster_state::view::properties::PropertyView;
 use consensus::io::Status;
 use model::NodeId;
@@ -34,8 +33,6 @@ pub struct PublishedState {
     pub can_get_lease: bool,
     /// See [`Node::lagging_members`].
     pub lagging_members: Vec<NodeId>,
-    /// This node's resource host, which the state knows only once the node has reported it.
-    pub host: Option<HostInfo>,
 }
 
 impl PublishedState {
@@ -46,7 +43,6 @@ impl PublishedState {
             is_frozen: node.is_frozen(),
             can_get_lease: node.can_get_lease(),
             lagging_members: node.lagging_members(),
-            host: node.host_info(),
             ..PublishedState::new(node.state().clone(), node.status().clone())
         }
     }
@@ -62,7 +58,6 @@ impl PublishedState {
             is_frozen: false,
             can_get_lease: true,
             lagging_members: Vec::new(),
-            host: None,
         }
     }
 
@@ -147,7 +142,6 @@ impl Publisher {
             && last.is_frozen == node.is_frozen()
             && last.can_get_lease == node.can_get_lease()
             && last.lagging_members == node.lagging_members()
-            && last.host == node.host_info()
     }
 
     pub fn latest(&self) -> Arc<PublishedState> {

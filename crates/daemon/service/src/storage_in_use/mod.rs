@@ -9,7 +9,7 @@ use crate::peers::new_request_id;
 use cluster_state::State;
 use cluster_state::command::{Description, MemberCommand};
 use cluster_state::config::Config;
-use model::{Attempt, Feature, ResourceId, ResourceState, Value};
+use model::{Attempt, ResourceId, ResourceState, Value};
 use resource_schema::storage_in_use::{KEEP_STATUS, STORAGE_IN_USE};
 use std::time::Duration;
 
@@ -40,7 +40,7 @@ impl Owned {
                 configured.values().filter(|it| types.contains(&it.type_name.as_str())).map(|it| it.id).collect();
         }
         self.resources.clear();
-        if state.supports(Feature::StorageInUse) && api.is_member(state) {
+        if api.is_member(state) {
             let all = self.candidates.iter().map(|id| &configured[id]);
             let own = all.filter(|it| state.group_runtime(it.group).is_some_and(|group| group.owner == api.me()));
             self.resources.extend(own.filter_map(|it| Some((it.id, state.resource_runtime(it.id)?.attempt))));

@@ -60,7 +60,7 @@ async fn run(api: ClientApi, resource: ResourceId, attempt: Attempt, call: Agent
     };
     let reply = api.router.controls.control(&request, None).await;
     let error = (reply.code != 0).then(|| match reply.output.is_empty() {
-        // A host of an earlier release gives no reason, and neither does one that has died.
+        // A host that has died gives no reason.
         true => format!("`{}` failed: {}", call.step.operation.name(), Win32Code(reply.code)),
         false => String::from_utf8_lossy(&reply.output).into_owned(),
     });

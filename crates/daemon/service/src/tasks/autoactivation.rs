@@ -5,7 +5,7 @@ use crate::api_handle::ClientApi;
 use crate::cluster_disks;
 use block_device::{DiskOperation, Machine, Stack, udev_rules};
 use cluster_state::State;
-use model::{ResourceId, ResourceState, Version, group_type};
+use model::{ResourceId, ResourceState, group_type};
 use os::Durability::Durable;
 use os::Program;
 use resource_schema::VIRTUAL_MACHINE;
@@ -27,11 +27,6 @@ const RELOAD_TIMEOUT: Duration = Duration::from_secs(3);
 
 pub(crate) async fn watch(api: ClientApi) {
     tokio::join!(api.router.latest.once_current(maintain_rules(&api)), deactivate_foreign_volumes(&api));
-}
-
-/// Below level 3 the cluster cannot activate volumes, so the administrator may rely on the nodes.
-fn manages_volumes(state: &State) -> bool {
-    state.version() >= Version::THIRD
 }
 
 async fn maintain_rules(api: &ClientApi) {
@@ -57,9 +52,6 @@ async fn deactivate_foreign_volumes(api: &ClientApi) {
     loop {
         sleep(POLL_INTERVAL).await;
         let published = api.router.latest.get();
-        if !manages_volumes(&published.state) {
-            continue;
-        }
         let (me, state_dir) = (api.me(), api.settings.state_dir.clone());
         let inspect = move || {
             let (state, machine) = (&published.state, Machine::default());
@@ -103,7 +95,7 @@ fn used_disks(state: &State, machine: &Machine) -> BTreeSet<String> {
 
 /// Touches the file only if it is this cluster's, or if the machine has one of the disks: a test cluster has none.
 fn update_rules(state: &State, machine: &Machine) -> io::Result<()> {
-    let Some(cluster) = state.config().cluster.cluster_group.filter(|_| manages_volumes(state)) else { return Ok(()) };
+    let Some(cluster) = state.config().cluster.cluster_group else { return Ok(()) };
     let path = Path::new(udev_rules::PATH);
     let (ids, signature) = (used_disks(state, machine), format!("# Cluster: {cluster}\n"));
     let (current, desired) = (fs::read_to_string(path).unwrap_or_default(), udev_rules::render(&ids) + &signature);

@@ -6,7 +6,7 @@ use cluster_state::State;
 use cluster_state::command::{Description, MemberCommand};
 use host_proto::host::Described;
 use model::release::STOP_FAILED;
-use model::{Attempt, ResourceId, ResourceState, Version};
+use model::{Attempt, ResourceId, ResourceState};
 use proto::DecodeError;
 use proto::command::value_from_wire;
 use proto::error::{decode_all, decode_guid, required};
@@ -88,10 +88,8 @@ fn merge(before: Option<Description>, mut update: Description) -> Description {
 /// Earlier ones are held back, because the `online` report would overwrite them. Those of finished attempts are dropped.
 fn take_ready(pending: &mut PendingDescriptions, state: &State) -> Vec<Description> {
     let mut ready = Vec::new();
-    let is_current =
-        |attempt: Attempt, update: &Description| attempt == update.attempt && state.version() >= Version::SECOND;
     pending.retain(|id, update| {
-        let Some(runtime) = state.resource_runtime(*id).filter(|it| is_current(it.attempt, update)) else {
+        let Some(runtime) = state.resource_runtime(*id).filter(|it| it.attempt == update.attempt) else {
             return false;
         };
         let is_stop_failure = update.code == STOP_FAILED.number();
@@ -100,7 +98,7 @@ fn take_ready(pending: &mut PendingDescriptions, state: &State) -> Vec<Descripti
             // The report of the failure is still on its way.
             ResourceState::Online if is_stop_failure => return true,
             ResourceState::Online => true,
-            _ => is_stop_failure && runtime.may_be_running && state.version() >= Version::THIRD,
+            _ => is_stop_failure && runtime.may_be_running,
         };
         ready.extend(is_ready.then(|| update.clone()));
         false

@@ -7,7 +7,7 @@ use crate::runtime::event::Event;
 use ::api::keys::{self, Object};
 use cluster_state::State;
 use cluster_state::config::ResourceConfig;
-use model::{Attempt, ResourceId, ResourceState, Version};
+use model::{Attempt, ResourceId, ResourceState};
 use resource_schema::ocf::{AgentName, RELOAD_ACTION};
 use std::collections::BTreeMap;
 use std::time::{Duration, Instant};
@@ -31,9 +31,7 @@ pub async fn watch(api: ClientApi) {
     let mut last_check: Option<LastCheck> = None;
     loop {
         let (state, started) = (&latest.get().state, Instant::now());
-        if state.version() >= Version::SECOND {
-            last_check = Some(send_changes(&api, state, last_check.as_ref()));
-        }
+        last_check = Some(send_changes(&api, state, last_check.as_ref()));
         let pause = POLL_INTERVAL + started.elapsed() * PAUSE_FACTOR;
         if !latest.changed().await {
             return;

@@ -5,7 +5,7 @@ use crate::api_handle::ClientApi;
 use crate::peers::new_request_id;
 use cluster_state::State;
 use cluster_state::command::MemberCommand;
-use model::{ResourceId, Version};
+use model::ResourceId;
 use resource_schema::{GENERIC_SERVICE, SERVICE_NAME, check_service_name};
 use std::collections::{BTreeMap, BTreeSet};
 use std::path::Path;
@@ -50,8 +50,7 @@ pub async fn watch(api: ClientApi) {
 }
 
 fn desired_units(state: &State) -> DesiredUnits {
-    // Below the second functional level this name is a user-defined type.
-    let resources = state.config().resources.values().filter(|_| state.version() >= Version::SECOND);
+    let resources = state.config().resources.values();
     let of_type = resources.filter(|resource| resource.type_name == GENERIC_SERVICE && resource.copy_of.is_none());
     let name =
         |id| unit_name(&state.private_sz(id, SERVICE_NAME)?).ok().filter(|name| check_service_name(name).is_ok());

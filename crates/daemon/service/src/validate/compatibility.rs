@@ -1,10 +1,9 @@
-//! Names what ran under an earlier release or functional level, but would fail or behave differently at its next start.
-//! Without these checks, a failover would be the first to show that.
+//! Names the resources and services that may be running, but would fail at their next start, as after an upgrade. Without
+//! these checks, a failover would be the first to show that.
 
 use crate::finding::finding;
 use crate::peers::is_address_mismatch;
 use crate::runtime::display::node_name;
-use crate::runtime::published_state::PublishedState;
 use crate::system::subprocess::program;
 use crate::vault::refuse_in_command_line;
 use api::record::SECRETS;
@@ -12,7 +11,7 @@ use block_device::{Machine, Stack};
 use cluster_state::State;
 use model::hive::join;
 use model::level::COMPATIBILITY_CHECK;
-use model::{NodeId, Version, secret, shell_word};
+use model::{NodeId, secret, shell_word};
 use os::ProgramError;
 use proto::client::{Finding, Severity};
 use resource_schema::ocf::AgentName;
@@ -20,8 +19,7 @@ use resource_schema::types::drbd::DRBD_RESOURCE;
 use resource_schema::types::generic_service::{GENERIC_SERVICE, SERVICE_NAME, wrapper_problem};
 use resource_schema::types::physical_disk::USE_RESERVATIONS;
 use resource_schema::types::virtual_machine::{self, DEVICES, GROUP_DISKS, IMAGE};
-use resource_schema::types::{container, generic_application};
-use resource_schema::{DRBD, Leftover, Start};
+use resource_schema::{DRBD, Start};
 use std::net::SocketAddr;
 use std::os::unix::fs::FileTypeExt;
 use std::sync::Arc;
@@ -33,7 +31,6 @@ use tokio::time::timeout;
 
 const TIMEOUT: Duration = Duration::from_secs(4);
 const VIRTUAL_MACHINE: &str = virtual_machine::TYPE.name;
-const LISTED_NAMES_MAX: usize = 20;
 
 /// A clause about a resource, and the next command.
 type Problem = (String, String);
@@ -52,7 +49,7 @@ fn properties_command(start: &Start) -> String {
 
 /// Returns the findings that follow from the configuration alone.
 pub fn of_cluster(state: &State) -> Vec<Finding> {
-    let (mut found, mut frozen) = (Vec::new(), Vec::new());
+    let mut found = Vec::new();
     let originals = state.resources_by_name().filter(|id| state.config().resources[id].copy_of.is_none());
     for start in originals.filter_map(|id| state.next_start_spec(id)) {
         found.extend(secret_problem(state, &start).map(|problem| warning("", &start, problem)));
@@ -67,30 +64,6 @@ pub fn of_cluster(state: &State) -> Vec<Finding> {
             let text = format!("has the mask {} as its {name}, which a script has probably copied", secret::MASK);
             found.push(warning("", &start, (text, set_command(&start, &shell_word(&format!("{name}=VALUE"))))));
         }
-        if state.version() < Version::THIRD {
-            found.extend(change_at_level_3(state, &start).map(|problem| warning("", &start, problem)));
-            let programs = [generic_application::TYPE.name, GENERIC_SERVICE, container::TYPE.name, VIRTUAL_MACHINE];
-            if programs.contains(&start.type_name.as_str()) || start.is_library_type() {
-                frozen.push(start.resource_name);
-            }
-        }
-    }
-    for group in state.config().groups.values().filter(|_| state.version() < Version::THIRD) {
-        if let Some(seconds @ 1..) = group.resiliency_period_s {
-            let text = format!("from level 3 on, group {} waits up to {seconds} s for a silent owner", group.name);
-            let next = format!("quorate group set {} ResiliencyPeriod=0", shell_word(&group.name));
-            found.push(finding(Severity::Warning, "", COMPATIBILITY_CHECK, text, &next));
-        }
-    }
-    if !frozen.is_empty() {
-        let more = frozen.split_off(frozen.len().min(LISTED_NAMES_MAX)).len();
-        frozen.extend((more > 0).then(|| format!("and {more} more")));
-        let text = format!(
-            "from level 3 on, a node without a lease freezes these instead of killing them, so they keep their locks on \
-             other servers unless you then set Freezable=0: {}",
-            frozen.join(", ")
-        );
-        found.push(finding(Severity::Warning, "", COMPATIBILITY_CHECK, text, "quorate resource list"));
     }
     found
 }
@@ -104,27 +77,15 @@ fn secret_problem(state: &State, start: &Start) -> Option<Problem> {
         Some((property, value.texts().iter().flat_map(|text| secret::references(text)).find(is_unusable)?))
     })?;
     let text = format!(
-        "cannot start from level 3 on, where {} in {property} refers to a secret that it cannot get",
+        "cannot start, because {} in {property} refers to a secret that it cannot get",
         secret::reference(name)
     );
     Some((text, properties_command(start)))
 }
 
-fn change_at_level_3(state: &State, start: &Start) -> Option<Problem> {
-    let is_exclusive = |version| state.leftover_at(start.resource, version) == Leftover::Exclusive;
-    if is_exclusive(Version::THIRD) && !is_exclusive(state.version()) {
-        let text = "fails over from level 3 on only when a silent node is known to be off, which needs a power agent";
-        return Some((text.into(), "quorate node power-agent --help".into()));
-    }
-    let text = "runs in QEMU's sandbox from level 3 on; if its Options need root, set Sandbox=0 then";
-    (start.type_name == VIRTUAL_MACHINE && !start.list("Options").is_empty())
-        .then(|| (text.into(), properties_command(start)))
-}
-
 /// Returns the findings that depend on this machine, whose service listens on `listening`.
-pub async fn of_this_node(published: &PublishedState, me: NodeId, listening: SocketAddr) -> Vec<Finding> {
-    let (state, node) = (&published.state, node_name(&published.state, me));
-    let host = published.host.as_ref().map(|host| host.version);
+pub async fn of_this_node(state: &State, me: NodeId, listening: SocketAddr) -> Vec<Finding> {
+    let node = node_name(state, me);
     let resources = state.config().resources.values().filter(|resource| {
         [GENERIC_SERVICE, DRBD, VIRTUAL_MACHINE].contains(&resource.type_name.as_str())
             && resource.copy_of.is_none()
@@ -134,7 +95,7 @@ pub async fn of_this_node(published: &PublishedState, me: NodeId, listening: Soc
     for start in resources.filter_map(|resource| state.next_start_spec(resource.id)) {
         let (node, systemd) = (node.clone(), Arc::clone(&systemd));
         checks.spawn(async move {
-            let problem = timeout(TIMEOUT, start_problem(&start, &systemd, host)).await;
+            let problem = timeout(TIMEOUT, start_problem(&start, &systemd)).await;
             let problem = problem.unwrap_or_else(|_| Some(unchecked("there was no answer in time")));
             Some(warning(&node, &start, problem?))
         });
@@ -172,10 +133,10 @@ fn unchecked(why: impl std::fmt::Display) -> Problem {
     (format!("cannot be checked: {why}"), "quorate validate".into())
 }
 
-async fn start_problem(start: &Start, systemd: &OnceCell<Systemd>, host: Option<Version>) -> Option<Problem> {
+async fn start_problem(start: &Start, systemd: &OnceCell<Systemd>) -> Option<Problem> {
     match start.type_name.as_str() {
         GENERIC_SERVICE if start.text(SERVICE_NAME).is_empty() => None,
-        GENERIC_SERVICE => match unit_problem(start, systemd, host).await {
+        GENERIC_SERVICE => match unit_problem(start, systemd).await {
             // The check of the requirements reports these.
             Err(UnitError::Unknown(_) | UnitError::NoSystemd(_)) => None,
             result => result.unwrap_or_else(|error| Some(unchecked(error))),
@@ -188,20 +149,13 @@ async fn start_problem(start: &Start, systemd: &OnceCell<Systemd>, host: Option<
     }
 }
 
-async fn unit_problem(
-    start: &Start,
-    systemd: &OnceCell<Systemd>,
-    host: Option<Version>,
-) -> Result<Option<Problem>, UnitError> {
+async fn unit_problem(start: &Start, systemd: &OnceCell<Systemd>) -> Result<Option<Problem>, UnitError> {
     let service = systemd.get_or_try_init(Systemd::connect).await?.service(start.text(SERVICE_NAME)).await?;
     let wrapped = service.wrapped_services().await?;
-    if let Some(problem) = wrapper_problem(service.name(), &wrapped) {
+    Ok(wrapper_problem(service.name(), &wrapped).map(|problem| {
         let next = set_command(start, &shell_word(&format!("{SERVICE_NAME}={}", wrapped[0])));
-        return Ok(Some((format!("cannot start, because {problem}"), next)));
-    }
-    let is_refused = host == Some(Version::THIRD) && service.is_oneshot().await?;
-    let text = "cannot start under the resource host of the previous release, which refuses Type=oneshot";
-    Ok(is_refused.then(|| (text.into(), "systemctl restart quorate".into())))
+        (format!("cannot start, because {problem}"), next)
+    }))
 }
 
 async fn drbd_problem(resource: &str) -> Option<Problem> {
@@ -225,16 +179,6 @@ fn device_problem(start: &Start) -> Option<Problem> {
     if start.list(GROUP_DISKS).iter().any(|id| Stack::on_disks(&machine, &machine.paths_to(id)).contains(device)) {
         return None;
     }
-    let text = match machine.id_of_whole_disk(device) {
-        None => {
-            format!("cannot start from level 3 on without {USE_RESERVATIONS}=0, because {image} is not a whole disk")
-        }
-        Some(_) if start.level < Version::THIRD.level.into() => {
-            format!(
-                "reserves {image} from level 3 on, which needs persistent reservations and the current resource host"
-            )
-        }
-        Some(_) => return None,
-    };
-    Some((text, properties_command(start)))
+    let text = format!("cannot start without {USE_RESERVATIONS}=0, because {image} is not a whole disk");
+    machine.id_of_whole_disk(device).is_none().then(|| (text, properties_command(start)))
 }

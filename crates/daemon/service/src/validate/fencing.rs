@@ -1,13 +1,12 @@
 //! Checks what fencing relies on: the resource hosts, their watchdogs, and clocks that never stop.
 
 use crate::finding::finding;
-use crate::runtime::published_state::PublishedState;
 use cluster_state::State;
 use cluster_state::command::HostInfo;
 use cluster_state::config::NodeConfig;
 use model::level::RESOURCE_HOST_CHECK;
 use model::watchdog::{CHECK, HYPERVISOR_CHECK, WatchdogStatus};
-use model::{Feature, NodeId, shell_word};
+use model::{NodeId, shell_word};
 use proto::client::Finding;
 use proto::client::Severity::{Error, Passed, Warning};
 
@@ -17,7 +16,7 @@ pub fn of_cluster(state: &State) -> Vec<Finding> {
     for node in state.config().nodes.values() {
         let Some(runtime) = state.node_runtime(node.id) else { continue };
         if let Some(host) = runtime.incarnation.and(runtime.host.as_ref()) {
-            found.extend(of_host(state, node, host));
+            found.extend(of_host(node, host));
         }
         if runtime.incarnation.is_some() && runtime.quarantine.is_some() {
             let text = "it is quarantined, and gets only groups that no other node can run";
@@ -39,29 +38,19 @@ pub fn of_cluster(state: &State) -> Vec<Finding> {
 }
 
 /// Returns the findings that only the node itself knows.
-pub fn of_this_node(published: &PublishedState, me: NodeId) -> Vec<Finding> {
-    let state = &published.state;
-    let Some(node) = state.config().nodes.get(&me) else { return Vec::new() };
-    let unreported = published.host.as_ref().filter(|_| !state.supports(Feature::HostReports));
-    let mut found = unreported.map(|host| of_host(state, node, host)).unwrap_or_default();
-    if state.config().nodes.len() > 1 && is_virtual_machine() {
-        let text = "a hypervisor can pause this virtual machine with its clock and its watchdog; when it continues, its \
-                    groups briefly run beside their new owner";
-        found.push(finding(Warning, &node.name, HYPERVISOR_CHECK, text, "quorate cluster watchdog --help"));
-    }
-    found
+pub fn of_this_node(state: &State, me: NodeId) -> Option<Finding> {
+    let node = state.config().nodes.get(&me).filter(|_| state.config().nodes.len() > 1 && is_virtual_machine())?;
+    let text = "a hypervisor can pause this virtual machine with its clock and its watchdog; when it continues, its \
+                groups briefly run beside their new owner";
+    Some(finding(Warning, &node.name, HYPERVISOR_CHECK, text, "quorate cluster watchdog --help"))
 }
 
-fn of_host(state: &State, node: &NodeConfig, host: &HostInfo) -> Vec<Finding> {
+fn of_host(node: &NodeConfig, host: &HostInfo) -> Vec<Finding> {
     let mut found = Vec::new();
-    let drain = format!("quorate node drain {}", shell_word(&node.name));
-    let is_older = host.version.level < state.version().level;
-    if is_older || node.versions.is_some_and(|service| host.version.level < service.highest.level) {
-        let text = format!(
-            "the resource host supports only functional level {}, and refuses newer settings; drain the node, run \
-             `systemctl restart quorate` there, and resume it",
-            host.version
-        );
+    if node.versions.is_some_and(|service| host.version.level < service.highest.level) {
+        let text = "the resource host is older than the service, and lacks its fixes; drain the node, run \
+                    `systemctl restart quorate` there, and resume it";
+        let drain = format!("quorate node drain {}", shell_word(&node.name));
         found.push(finding(Warning, &node.name, RESOURCE_HOST_CHECK, text, &drain));
     }
     found.extend(match &host.watchdog {
@@ -69,11 +58,8 @@ fn of_host(state: &State, node: &NodeConfig, host: &HostInfo) -> Vec<Finding> {
             let text = format!("the watchdog is armed with a timeout of {} s", times.timeout_s);
             Some(finding(Passed, &node.name, CHECK, text, ""))
         }
-        // The guard of an older host feeds the device that QUORATE_WATCHDOG names, and nothing relies on that yet.
-        WatchdogStatus::Failed(_) if !host.version.supports(Feature::WatchdogFencing) && !is_older => None,
         WatchdogStatus::Failed(why) => {
-            let next = if is_older { &drain } else { "wdctl" };
-            Some(finding(Error, &node.name, CHECK, format!("the watchdog is not armed: {why}"), next))
+            Some(finding(Error, &node.name, CHECK, format!("the watchdog is not armed: {why}"), "wdctl"))
         }
         _ => None,
     });

@@ -122,10 +122,10 @@ impl ClientApi {
         } else {
             let (missing, incompatible) = tokio::join!(
                 requirements::findings(&published.state, self.me()),
-                compatibility::of_this_node(&published, self.me(), self.settings.peer_listen)
+                compatibility::of_this_node(&published.state, self.me(), self.settings.peer_listen)
             );
             reply.findings.extend(missing.into_iter().chain(incompatible));
-            reply.findings.extend(fencing::of_this_node(&published, self.me()));
+            reply.findings.extend(fencing::of_this_node(&published.state, self.me()));
             reply.findings.extend(heartbeats::of_this_node(self, &published));
             reply.findings.extend(domains::findings(&published.state, self.me()).await);
             let failed =

@@ -21,7 +21,7 @@ use bytes::Bytes;
 use cluster_state::State;
 use cluster_state::command::{LogCommand, VaultCommand};
 use model::hive::join;
-use model::{Guid, NodeId, Refusal, ResourceId, Value, Version, Win32Code};
+use model::{Guid, NodeId, Refusal, ResourceId, Value, Win32Code};
 use std::collections::BTreeMap;
 use std::sync::{Arc, Mutex, PoisonError};
 use std::time::Duration;
@@ -134,17 +134,11 @@ impl Vault {
 
     /// Publishes this node's public keys unless the cluster has them. Returns true if it had to.
     async fn publish_own_keys(&self, state: &State, secret: &NodeSecret) -> Result<bool, Refusal> {
-        let (node, keys) = (self.me, secret.keys());
-        let public = Bytes::copy_from_slice(&keys.sealing);
-        let command = if state.version() >= Version::SECOND {
-            let pass = Some(secret.pass(self.instance));
-            let is_known = state.node_keys(node) == Some(keys) && state.node_pass(node) == pass;
-            (!is_known).then_some(VaultCommand::NodeKeys { node, keys, pass })
-        } else {
-            (state.node_key(node).as_ref() != Some(&public)).then_some(VaultCommand::NodeKey { node, public })
-        };
-        let Some(command) = command else { return Ok(false) };
-        self.execute(command).await?;
+        let (node, keys, pass) = (self.me, secret.keys(), Some(secret.pass(self.instance)));
+        if state.node_keys(node) == Some(keys) && state.node_pass(node) == pass {
+            return Ok(false);
+        }
+        self.execute(VaultCommand::NodeKeys { node, keys, pass }).await?;
         Ok(true)
     }
 
@@ -187,9 +181,6 @@ impl Vault {
     /// because secrets that keep the cluster alive are needed exactly then.
     pub fn decrypt_text(&self, state: &State, resource: ResourceId, text: &str) -> Result<String, Refusal> {
         let plain = self.unseal(state, resource, text)?;
-        if state.version() < Version::THIRD {
-            return Ok(plain);
-        }
         model::secret::expand(&plain, |name| self.secret_value(state, name))
     }
 

@@ -5,7 +5,7 @@ use api::record::{SECRET_VALUE, SECRETS};
 use cluster_state::State;
 use model::hive::join;
 use model::secret::{expand, is_password, password_variable, reference};
-use model::{Refusal, Value, Version, Win32Code};
+use model::{Refusal, Value, Win32Code};
 use resource_schema::{Start, is_command_line};
 
 /// A shorter value of a property such as TokenCount would mask every occurrence of a digit or a word.
@@ -15,9 +15,6 @@ impl Vault {
     /// Resolves the references, and lists what the host must keep out of its reports. If a secret is not available, the
     /// start fails with the reason.
     pub fn resolve_secrets(&self, state: &State, start: &mut Start) {
-        if state.version() < Version::THIRD {
-            return;
-        }
         let secrets = &mut start.secrets;
         for (property, value) in &mut start.properties {
             for text in value.texts_mut() {

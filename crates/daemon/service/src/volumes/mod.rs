@@ -17,8 +17,8 @@ use crate::peers::new_request_id;
 use cluster_state::State;
 use cluster_state::command::MemberCommand;
 use fence::Fence;
+use model::ResourceId;
 use model::name::truncate;
-use model::{ResourceId, Version};
 use mount::VolumeMount;
 use peer_proto::peer::VolumeFrame;
 use resource_schema::member_name;
@@ -122,7 +122,7 @@ impl Volumes {
         let (mut latest, mut missing) = (self.api.router.latest.clone(), self.api.missing_volumes.subscribe());
         loop {
             let state = latest.get().state.clone();
-            let is_member = state.active_incarnation(me) == Some(incarnation) && state.version() >= Version::SECOND;
+            let is_member = state.active_incarnation(me) == Some(incarnation);
             let mut current = missing.borrow_and_update().clone();
             current.retain(|id, _| state.is_shared_volume(*id) || state.has_reported_requirements(*id));
             if is_member && *state.missing_volumes(me) != current {

@@ -10,7 +10,6 @@ use model::{NodeId, VoterId};
 use peer_proto::peer::FindWitnessRequest;
 use tokio::task::JoinSet;
 use tokio::time::timeout;
-use tonic::Code;
 use witness::{WitnessStore, WitnessStoreError};
 
 impl WitnessStores {
@@ -43,8 +42,6 @@ pub(super) async fn confirm(
         calls.spawn(async move {
             let problem = match timeout(CALL_TIMEOUT, forwarder.find_witness(node, request)).await {
                 Ok(Ok(reply)) => reply.problem,
-                // An earlier release cannot check this, and the witness has to work during an upgrade.
-                Ok(Err(status)) if status.code() == Code::Unimplemented => String::new(),
                 Ok(Err(_)) | Err(_) => "the node does not answer".to_owned(),
             };
             (node, problem)

@@ -231,7 +231,7 @@ impl Supervisor {
 
     /// A recovery looks for the latest timeline only up to the first number that has no history in the archive.
     fn archive_abandoned_histories(&self, assignment: &Assignment, template: &str) {
-        let timelines = assignment.context.iter().flat_map(|context| &context.abandoned_timelines);
+        let timelines = assignment.context.abandoned_timelines.iter();
         let paths = Vec::from_iter(timelines.map(|it| self.wal_files.history_path(*it)).filter(|path| path.exists()));
         for path in paths {
             let (template, data) = (template.to_owned(), self.data.path.clone());

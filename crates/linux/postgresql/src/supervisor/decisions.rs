@@ -1,7 +1,7 @@
 //! What the supervisor does next. These functions only look at their arguments.
 
 use crate::server::{Mode, SHUTDOWN_TIMEOUT};
-use replication::request::{Assignment, Context};
+use replication::request::Assignment;
 use replication::streaming::{Action, Rejoin, Upstream, Wal};
 use rustix::process::Signal;
 use std::os::unix::process::ExitStatusExt;
@@ -51,17 +51,13 @@ pub(super) enum Step {
     Continue,
 }
 
-pub(super) fn has(assignment: &Assignment, flag: fn(&Context) -> bool) -> bool {
-    assignment.context.as_ref().is_some_and(flag)
-}
-
 pub(super) fn is_in_maintenance(assignment: &Assignment) -> bool {
-    has(assignment, |context| context.is_in_maintenance)
+    assignment.context.is_in_maintenance
 }
 
 /// Returns whether an administrator has given up this data.
 pub(super) fn is_given_up(assignment: &Assignment, data_id: Option<u64>) -> bool {
-    let discard = assignment.context.as_ref().and_then(|context| context.discard);
+    let discard = assignment.context.discard;
     discard.is_some() && (data_id.is_none() || data_id == discard)
 }
 
@@ -109,7 +105,7 @@ pub(super) fn choose_start(data: Data, assignment: &Assignment) -> Start {
         (Data::CleanlyStopped(own), Action::Lead(leadership)) if leadership.timeline == own => {
             Start::Server(Mode::Primary)
         }
-        (Data::CleanlyStopped(_), Action::Detach) if has(assignment, |it| it.is_adopting) => Start::ReportPosition,
+        (Data::CleanlyStopped(_), Action::Detach) if assignment.context.is_adopting => Start::ReportPosition,
         _ => Start::Server(Mode::Standby),
     }
 }
@@ -169,7 +165,7 @@ pub(super) fn choose_remedy(error: &str, assignment: &Assignment) -> Remedy {
 /// Returns how long a server that stops may take for its checkpoint. Commits wait meanwhile, so where a successor does
 /// not need the old primary, a crash recovery of that one is the smaller evil.
 pub(super) fn checkpoint_timeout(assignment: &Assignment, has_spare_standby: bool) -> Duration {
-    if has_spare_standby && has(assignment, |context| context.is_switching_over) {
+    if has_spare_standby && assignment.context.is_switching_over {
         SWITCHOVER_CHECKPOINT_TIMEOUT
     } else {
         SHUTDOWN_TIMEOUT
@@ -191,6 +187,7 @@ pub(super) fn retry_delay(failed_backups: u32) -> Duration {
 #[cfg(test)]
 mod tests {
     use super::*;
+    use replication::request::Context;
     use replication::streaming::{Instruction, Leadership, Position, PrimaryStatus, Quorum};
 
     const TERM: u64 = 5;
@@ -226,7 +223,7 @@ mod tests {
             upstream_hosts: Vec::new(),
             settings: Vec::new(),
             client_authentication: Vec::new(),
-            context: Some(context),
+            context,
         }
     }
 
@@ -351,7 +348,7 @@ mod tests {
             (true, false, SHUTDOWN_TIMEOUT),
             (false, true, SHUTDOWN_TIMEOUT),
         ] {
-            let context = Some(Context { is_switching_over, ..Context::default() });
+            let context = Context { is_switching_over, ..Context::default() };
             assert_eq!(checkpoint_timeout(&Assignment { context, ..assignment("demote") }, has_spare_standby), timeout);
         }
     }

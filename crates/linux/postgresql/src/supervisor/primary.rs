@@ -113,7 +113,7 @@ impl Supervisor {
             }
         };
         self.state().observe(connection, &endpoint, leadership, &mut status).await?;
-        let limit = assignment.context.as_ref().map_or(0, |context| context.replay_lag_max_ms);
+        let limit = assignment.context.replay_lag_max_ms;
         let State { replay_lag, promoted, .. } = self.state();
         replay_lag.update(
             promoted.elapsed(),

@@ -51,7 +51,7 @@ pub(super) struct State {
 type Occasion = (u64, Option<u64>);
 
 fn occasion(assignment: &Assignment) -> Occasion {
-    (assignment.instruction.term, assignment.context.as_ref().and_then(|context| context.discard))
+    (assignment.instruction.term, assignment.context.discard)
 }
 
 impl State {
@@ -277,7 +277,7 @@ impl Supervisor {
         let is_given_up = is_given_up(assignment, self.known_id()?);
         let programs = Programs::find(&self.config, version)?;
         let others = Vec::from_iter(tablespaces.iter().chain(&log).cloned());
-        others.iter().try_for_each(|directory| check_mounted(directory, assignment.context.as_ref()))?;
+        others.iter().try_for_each(|directory| check_mounted(directory, &assignment.context))?;
         for location in tablespaces.iter().filter(|_| !is_given_up) {
             self.replacement.check_tablespace(location, version)?;
         }

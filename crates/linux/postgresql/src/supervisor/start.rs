@@ -1,6 +1,6 @@
 //! Starts the server, and decides what follows when it exits.
 
-use super::decisions::{Data, Start, choose_start, has, is_in_maintenance, may_be_configuration_error};
+use super::decisions::{Data, Start, choose_start, is_in_maintenance, may_be_configuration_error};
 use super::{BUSY, IDLE, Supervisor, Topic};
 use crate::config_files::RoleSettings;
 use crate::data_directory::{read_if_present, remove, write_durably};
@@ -60,7 +60,7 @@ impl Supervisor {
             return Ok(Data::Missing);
         }
         for directory in self.data.linked_directories()? {
-            check_mounted(&directory, assignment.context.as_ref())?;
+            check_mounted(&directory, &assignment.context)?;
         }
         let (id, version) = (self.data.id()?, self.data.version()?);
         self.update_report(|report| (report.data_id, report.details.port) = (Some(id), Some(self.config.port)));
@@ -74,7 +74,7 @@ impl Supervisor {
             let is_backup = exists("backup_label") || read_if_present(&self.restore_marker())? == id.to_string();
             return Ok(if is_backup { Data::Backup } else { Data::Replica });
         }
-        if self.standby.detached.is_none() && has(assignment, |context| context.is_adopting) {
+        if self.standby.detached.is_none() && assignment.context.is_adopting {
             let control = self.programs.control(&self.data).await?;
             self.standby.detached = if control.is_shut_down { self.read_consistent_end(control).await? } else { None };
         }
@@ -99,7 +99,7 @@ impl Supervisor {
 
     /// The server starts as long as it can listen on any of its addresses, although no replica may then reach it.
     async fn check_port(&self) -> Result<()> {
-        let is_ipv6 = has(&self.assignments.borrow(), |context| context.is_ipv6);
+        let is_ipv6 = self.assignments.borrow().context.is_ipv6;
         let any: IpAddr = if is_ipv6 { Ipv6Addr::UNSPECIFIED.into() } else { Ipv4Addr::UNSPECIFIED.into() };
         if !TcpListener::bind((any, self.config.port)).is_err_and(|error| error.kind() == ErrorKind::AddrInUse) {
             return Ok(());

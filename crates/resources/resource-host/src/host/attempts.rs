@@ -163,7 +163,7 @@ impl Host {
         }
     }
 
-    /// Takes effect with the next call. A service of an earlier release sends no timeouts.
+    /// Takes effect with the next call. A resource that was deleted has no timeouts.
     pub(super) fn update_timeouts(&self, resource: ResourceId, timeouts: Option<Timeouts>) {
         if let Some((record, timeouts)) = self.records.get(&resource).zip(timeouts) {
             record.property_updates.publish_timeouts(timeouts);

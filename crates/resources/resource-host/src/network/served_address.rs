@@ -5,7 +5,7 @@ use crate::network::addresses::{HostAddresses, add_failure, check_not_in_use, ke
 use crate::network::announcements::{Conflict, format_mac};
 use ip_address::watch::Change;
 use ip_address::{ClientAddress, Interface, Interfaces};
-use model::{BootTime, Feature, Win32Code};
+use model::{BootTime, Win32Code};
 use resource_types::{Call, Context, Failure, ServedAddress, StatusUpdate, Stream};
 use std::cell::Cell;
 use std::rc::Rc;
@@ -35,8 +35,6 @@ pub(crate) struct ActiveAddress {
     /// Set if the address was found missing and must be restored.
     missing: Cell<bool>,
     restored_at: Vec<Instant>,
-    /// The cluster moves the group if that helps, so a lost carrier is no failure (policies 36.2).
-    waits_for_carrier: bool,
     lease_expiry: watch::Receiver<bool>,
 }
 
@@ -61,7 +59,6 @@ impl ActiveAddress {
             host,
             missing: Cell::new(false),
             restored_at: Vec::new(),
-            waits_for_carrier: false,
         }
     }
 
@@ -104,9 +101,10 @@ impl ActiveAddress {
     fn check_interface(&self) -> Result<Interface, Failure> {
         let interfaces = Interfaces::read().map_err(|error| kernel_failure("the interfaces cannot be read", &error))?;
         let ip = self.address.ip();
-        // The cluster would see nothing wrong with a node that has another interface in the subnet, or only a local one.
+        // The cluster moves the group if that helps, so a lost carrier is no failure (policies 36.2). But it would see
+        // nothing wrong with a node that has another interface in the subnet, or only a local one.
         let has_spare = || interfaces.by_subnet(ip, &self.host.held()).is_some_and(|(other, _)| other.ready);
-        let can_wait = |interface: &Interface| self.waits_for_carrier && !interface.host_only && !has_spare();
+        let can_wait = |interface: &Interface| !interface.host_only && !has_spare();
         let interface = interfaces.0.get(&self.address.interface).filter(|it| it.ready || can_wait(it));
         let interface = interface.ok_or_else(|| self.no_carrier())?;
         self.missing.set(interface.ready && !interface.subnets.iter().any(|own| own.address == ip));
@@ -215,7 +213,6 @@ async fn next_change(changes: &mut broadcast::Receiver<Change>) -> Change {
 
 impl ServedAddress for ActiveAddress {
     fn lost<'a>(&'a mut self, context: &'a Context) -> Call<'a, Failure> {
-        self.waits_for_carrier = context.start.level >= Feature::Preconditions.since().level.into();
         Box::pin(async {
             loop {
                 if let Err(failure) = self.handle_next(context).await {

@@ -2,7 +2,7 @@
 
 use crate::storage::disks::command::{command, wait_for_exit};
 use crate::subcommands;
-use model::{Version, Win32Code};
+use model::Win32Code;
 use resource_types::context::process::LineReceiver;
 use resource_types::{Context, Failure, Process, ProcessCommand, Stream, volume_directory, volumes_directory};
 use shared_volume::subcommand::{READY, VolumeOperation};
@@ -27,13 +27,8 @@ struct VolumeOutput {
 pub(crate) async fn serve(context: &Context, members: &[String]) -> Result<Box<dyn Process>, Failure> {
     let name = format!("quorate-{}", context.start.resource);
     let (volume_dir, members) = (volume_path(context), members.to_vec());
-    // A server before level 3 would look for the records on the volume.
-    let serve = if context.start.level < Version::THIRD.level.into() {
-        VolumeOperation::Serve { volume_dir, name, members }
-    } else {
-        let (socket, group) = (context.node.socket.display().to_string(), context.start.group.to_string());
-        VolumeOperation::ServeRecorded { volume_dir, name, socket, group, members }
-    };
+    let (socket, group) = (context.node.socket.display().to_string(), context.start.group.to_string());
+    let serve = VolumeOperation::Serve { volume_dir, name, socket, group, members };
     start_until_ready(context, &serve, "the volume cannot be served").await
 }
 

@@ -75,18 +75,6 @@ async fn invalid_options_fail_with_a_reason() {
 }
 
 #[tokio::test(flavor = "current_thread")]
-async fn options_are_plain_properties_below_their_functional_level() {
-    let node = Node::new();
-    let mut host = Host::start(&node).await;
-    let properties = [
-        ("User", text("no-such-user")),
-        ("CommandLine", text("/bin/sh -c 'echo $QUORATE_PROPERTY_USER; exec sleep 1000'")),
-    ];
-    host.bring_online(Start { functional_level: 0, ..start(1, 1, "Generic Application", &properties) }).await;
-    host.line("no-such-user").await;
-}
-
-#[tokio::test(flavor = "current_thread")]
 async fn stop_uses_the_stop_signal_and_reports_forced_kills() {
     let node = Node::new();
     let mut host = Host::start(&node).await;

@@ -222,7 +222,7 @@ async fn exclusive_oneshot_unit_is_not_offline_after_a_failed_stop() {
     let mut host = Host::start_with_systemd(&node, &systemd.address).await;
     host.lease_ms(3_600_000);
     let properties = [("ServiceName", text("web")), ("Leftover", text("exclusive"))];
-    host.bring_online(Start { functional_level: 4, ..start(1, 1, "Generic Service", &properties) }).await;
+    host.bring_online(start(1, 1, "Generic Service", &properties)).await;
     host.send_stop(1, 1).await;
     let report = host.report(1).await;
     assert!(status(&report) == "failed" && report.message.contains("systemctl reset-failed web"), "{report:?}");

@@ -197,7 +197,6 @@ pub fn start(number: u8, attempt: u64, type_name: &str, properties: &[(&str, Val
         deadlock_timeout_ms: 300_000,
         separate_monitor: false,
         implementation: String::new(),
-        functional_level: 2,
         network_names: None,
         checkpoints: Vec::new(),
         continues: false,

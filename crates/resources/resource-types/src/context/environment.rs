@@ -91,7 +91,6 @@ mod tests {
             deadlock_timeout_ms: 300_000,
             separate_monitor: false,
             implementation: String::new(),
-            level: 1,
             network_names: Some(NetworkNames {
                 name: "SHOP".into(),
                 host: "shop".into(),

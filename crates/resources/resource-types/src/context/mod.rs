@@ -45,7 +45,7 @@ pub struct NodeIdentity {
     pub incarnation: Incarnation,
     /// The node's state directory, as an absolute path.
     pub state_dir: PathBuf,
-    /// The service's client socket. Empty if the service is too old to send it.
+    /// The service's client socket.
     pub socket: PathBuf,
 }
 
@@ -192,11 +192,8 @@ impl Context {
     /// is set but has no effect.
     pub fn network_variables(&self) -> Vec<(String, String)> {
         if self.start.dword("UseNetworkName", 0) == 1 && self.start.network_names.is_none() {
-            let why = match self.start.level {
-                1 => "it has no effect before functional level 2: quorate cluster upgrade",
-                _ => "its group has no Network Name, so it sees the name of its node",
-            };
-            self.log(Stream::Host, &format!("UseNetworkName is set, but {why}"));
+            let text = "UseNetworkName is set, but its group has no Network Name, so it sees the name of its node";
+            self.log(Stream::Host, text);
         }
         let variables = self.start.host_names().into_iter().flat_map(NetworkNames::variables);
         variables.map(|(name, value)| (name.to_owned(), value)).collect()

@@ -55,7 +55,7 @@ pub(crate) struct Health {
 impl Health {
     pub(crate) fn read(start: &Start) -> Result<Health, ConfigError> {
         let ms = |row: &Property| match property::default_value(row) {
-            Value::Dword(default) if start.level >= row.level => start.dword(row.name, default).into(),
+            Value::Dword(default) => start.dword(row.name, default).into(),
             _ => 0,
         };
         Ok(Health {

@@ -141,10 +141,6 @@ fn read_source(read: ReadAddress, start: &Start) -> Result<AddressSource, Failur
     if start.dword("EnableDhcp", 0) != 1 {
         return read_spec(read, start).map(AddressSource::Static);
     }
-    if start.level < 2 {
-        let message = "EnableDhcp is set, but needs functional level 2: quorate cluster upgrade";
-        return Err(Failure::new(Win32Code::ERROR_NOT_SUPPORTED, message));
-    }
     let network = Some(start.text("Network").to_owned()).filter(|network| !network.is_empty());
     Ok(AddressSource::Dhcp(DhcpLeaseSpec {
         resource: start.resource,
@@ -351,7 +347,6 @@ mod tests {
             deadlock_timeout_ms: 300_000,
             separate_monitor: false,
             implementation: String::new(),
-            level: 1,
             network_names: None,
             checkpoints: Vec::new(),
             continues: false,
@@ -396,9 +391,7 @@ mod tests {
     #[test]
     fn dhcp_requests_previous_address() {
         let dhcp = [("EnableDhcp", Value::Dword(1)), ("Network", text("eth1")), (DHCP_ADDRESS, text("10.77.0.7"))];
-        let old = read_source(read_ipv4, &start("", &dhcp)).unwrap_err();
-        assert!(old.code == Win32Code::ERROR_NOT_SUPPORTED && old.message.ends_with("quorate cluster upgrade"));
-        let start = Start { level: 2, ..start("", &dhcp) };
+        let start = start("", &dhcp);
         let (network, previous) = (Some("eth1".to_owned()), Some(Ipv4Addr::new(10, 77, 0, 7)));
         let spec = DhcpLeaseSpec { resource: start.resource, network, previous, stored: None };
         assert_eq!(read_source(read_ipv4, &start), Ok(AddressSource::Dhcp(spec)));

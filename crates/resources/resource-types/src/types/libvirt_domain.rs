@@ -98,8 +98,7 @@ impl LibvirtDomain {
         let mut launched = self.definition().for_launch(&partition(context))?;
         preparation::remove_earlier_domain(context, &launched, true).await?;
         preparation::check_images_are_current(context, &launched).await?;
-        // Below that level the cluster would not follow a copy.
-        if !preparation::prepare_storage(context, &launched).await? || !follows_images(context) {
+        if !preparation::prepare_storage(context, &launched).await? {
             launched = launched.without_relabelling()?;
         }
         self.hold_partition(context).await?;
@@ -242,10 +241,6 @@ impl LibvirtDomain {
             }
         }
     }
-}
-
-fn follows_images(context: &Context) -> bool {
-    context.start.level >= model::Feature::StorageInUse.since().level.into()
 }
 
 fn partition(context: &Context) -> Partition {

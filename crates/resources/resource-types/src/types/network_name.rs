@@ -284,7 +284,6 @@ mod tests {
             deadlock_timeout_ms: 300_000,
             separate_monitor: false,
             implementation: String::new(),
-            level: 2,
             network_names: None,
             checkpoints: Vec::new(),
             continues: false,

@@ -17,7 +17,7 @@ use crate::mount_properties;
 use crate::race::first_of;
 use crate::{Call, Context, Failure, ResourceType, StatusUpdate};
 use model::disk_controls::{GROW, GrowRequest};
-use model::{Value, Version, Win32Code};
+use model::{Value, Win32Code};
 use resource_schema::Start;
 use resource_schema::storage_in_use::STORAGE_IN_USE;
 use resource_schema::types::physical_disk::{
@@ -74,25 +74,21 @@ fn read_spec(context: &Context) -> Result<DiskSpec, Failure> {
             }),
             // Identify the cluster by its core group: forcing quorum keeps that id but changes the cluster's own.
             witness_owner: is_witness.then(|| start.group.to_string()),
-            layers: if is_witness { None } else { read_layers(start)? },
+            layers: if is_witness { None } else { Some(read_layers(start)?) },
             is_shared_volume: is_shared(context),
         })
     };
     read().map_err(Failure::from)
 }
 
-fn read_layers(start: &Start) -> Result<Option<Layers>, ConfigError> {
-    // A node of an older version could not start the resource.
-    if start.level < Version::THIRD.level.into() {
-        return Ok(None);
-    }
-    Ok(Some(Layers {
+fn read_layers(start: &Start) -> Result<Layers, ConfigError> {
+    Ok(Layers {
         additional_disks: items(start, ADDITIONAL_DISKS),
         known_disks: items(start, VOLUME_GROUP_DISKS),
         storage_in_use: items(start, STORAGE_IN_USE.name),
         logical_volumes: logical_volumes(start)?,
         passphrase: start.text(LUKS_PASSPHRASE).to_owned(),
-    }))
+    })
 }
 
 fn items(start: &Start, property: &str) -> Vec<String> {

@@ -191,7 +191,7 @@ impl ResourceType for ScheduledTask {
     fn offline<'a>(&'a mut self, context: &'a Context) -> Call<'a, Result<(), Failure>> {
         Box::pin(async {
             if let Some(Run { stage: Stage::Running(mut process), .. }) = self.run.take() {
-                // Earlier releases accepted any value here, so one that names no signal means the default.
+                // The stored value may name no signal, which means the default.
                 let signal = parse_stop_signal(context.start.text(STOP_SIGNAL)).unwrap_or_default();
                 stop_process(context, process.as_mut(), signal).await;
             }

@@ -37,7 +37,6 @@ pub mod to_host {
         NameServer(super::NameServer),
         #[prost(message, tag = "850")]
         Receive(super::Receive),
-        /// Older hosts do not know the following messages, and release everything when the lease expires.
         /// How long resources stay frozen after the lease has expired. With 0, the initial value, the host releases at once.
         #[prost(uint64, tag = "860")]
         FreezeTimeoutMs(u64),
@@ -50,7 +49,6 @@ pub mod to_host {
         /// Thaws everything, under a lease that ends at this time. Answered by `thawed_after_ms`, unless that has passed.
         #[prost(uint64, tag = "863")]
         ThawUntilNs(u64),
-        /// Hosts below functional level 4 do not know the following messages.
         #[prost(message, tag = "1000")]
         SetWatchdog(super::SetWatchdog),
         /// Announces all client addresses again.
@@ -216,10 +214,10 @@ pub struct Start {
     pub deadlock_timeout_ms: u32,
     #[prost(bool, tag = "13")]
     pub separate_monitor: bool,
-    /// The DllName of a type that is not built in. Older hosts do not know it, and refuse such a type.
+    /// The DllName of a type that is not built in.
     #[prost(string, tag = "730")]
     pub implementation: ::prost::alloc::string::String,
-    /// The cluster's functional level; 0 means 1.
+    /// The highest functional level that the service supports. A host of release 0.4 takes its rules from it.
     #[prost(uint32, tag = "460")]
     pub functional_level: u32,
     /// The machine names that the resource should see.
@@ -292,7 +290,7 @@ pub struct Stop {
     #[prost(message, optional, tag = "1000")]
     pub timeouts: ::core::option::Option<Timeouts>,
 }
-/// The fields of Start as they are now, for this call and the later ones. Hosts below functional level 4 ignore them.
+/// The fields of Start as they are now, for this call and the later ones.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, ::prost::Message)]
 pub struct Timeouts {
     #[prost(uint32, tag = "1")]
@@ -334,8 +332,7 @@ pub struct Maintain {
     #[prost(bool, tag = "3")]
     pub on: bool,
 }
-/// Shortens the lease to the given time. A later renewal extends it again. Answered by LeaseCut; older hosts do not know
-/// this message and keep the later end.
+/// Shortens the lease to the given time. A later renewal extends it again. Answered by LeaseCut.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, ::prost::Message)]
 pub struct CutLease {
     #[prost(uint64, tag = "1")]
@@ -347,8 +344,7 @@ pub struct LeaseCut {
     #[prost(uint64, tag = "1")]
     pub until_ns: u64,
 }
-/// Sends a control code to the resource's library. Answered by Controlled. Older hosts do not know this message; they
-/// run no libraries.
+/// Sends a control code to the resource's library. Answered by Controlled.
 #[derive(Clone, PartialEq, ::prost::Message)]
 pub struct Control {
     /// Empty to ask about the type.
@@ -393,8 +389,7 @@ pub struct Controlled {
     #[prost(uint32, tag = "4")]
     pub size: u32,
 }
-/// Where the cluster registers its names. Replaces the previous setting. Older hosts do not know this message, and hold
-/// a Network Name without registering it.
+/// Where the cluster registers its names. Replaces the previous setting.
 #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
 pub struct NameServer {
     /// host:port; empty for none.
@@ -416,7 +411,7 @@ pub struct NameServer {
     #[prost(string, tag = "7")]
     pub problem: ::prost::alloc::string::String,
 }
-/// The status that a resource type reports for an online resource. Older services do not know this message.
+/// The status that a resource type reports for an online resource.
 #[derive(Clone, PartialEq, ::prost::Message)]
 pub struct Described {
     #[prost(bytes = "bytes", tag = "1")]

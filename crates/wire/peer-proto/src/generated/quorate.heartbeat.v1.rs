@@ -72,7 +72,7 @@ pub struct Heartbeat {
     #[prost(uint64, tag = "6")]
     pub lease_left_ms: u64,
 }
-/// The sender's state shows that an incarnation of the recipient was removed. Older programs drop the datagram.
+/// The sender's state shows that an incarnation of the recipient was removed.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, ::prost::Message)]
 pub struct Removed {
     #[prost(uint64, tag = "1")]

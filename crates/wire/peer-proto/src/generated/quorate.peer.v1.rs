@@ -320,8 +320,7 @@ pub mod peer_client {
             self
         }
         /// One ordered link from the caller to the callee. The reply stream opens immediately, which shows that the caller was
-        /// accepted, and its end shows that the callee is gone. It lists the nodes that the callee knows whenever they change;
-        /// from a service of the first release it is empty.
+        /// accepted, and its end shows that the callee is gone. It lists the nodes that the callee knows whenever they change.
         pub async fn exchange(
             &mut self,
             request: impl tonic::IntoStreamingRequest<Message = super::ConsensusMessage>,
@@ -463,7 +462,7 @@ pub mod peer_client {
                 .insert(GrpcMethod::new("quorate.peer.v1.Peer", "ResourceLog"));
             self.inner.server_streaming(req, path, codec).await
         }
-        /// Returns this node's lease margins. Services of functional level 2 and below have neither this call nor the next.
+        /// Returns this node's lease margins.
         pub async fn lease_margins(
             &mut self,
             request: impl tonic::IntoRequest<super::Empty>,
@@ -563,8 +562,7 @@ pub mod peer_client {
                 .insert(GrpcMethod::new("quorate.peer.v1.Peer", "Volumes"));
             self.inner.unary(req, path, codec).await
         }
-        /// Checks whether this node can find the record of a prospective witness. Services of functional level 2 and below do
-        /// not have this call.
+        /// Checks whether this node can find the record of a prospective witness.
         pub async fn find_witness(
             &mut self,
             request: impl tonic::IntoRequest<super::FindWitnessRequest>,
@@ -689,8 +687,7 @@ pub mod peer_server {
             + std::marker::Send
             + 'static;
         /// One ordered link from the caller to the callee. The reply stream opens immediately, which shows that the caller was
-        /// accepted, and its end shows that the callee is gone. It lists the nodes that the callee knows whenever they change;
-        /// from a service of the first release it is empty.
+        /// accepted, and its end shows that the callee is gone. It lists the nodes that the callee knows whenever they change.
         async fn exchange(
             &self,
             request: tonic::Request<tonic::Streaming<super::ConsensusMessage>>,
@@ -736,7 +733,7 @@ pub mod peer_server {
             tonic::Response<Self::ResourceLogStream>,
             tonic::Status,
         >;
-        /// Returns this node's lease margins. Services of functional level 2 and below have neither this call nor the next.
+        /// Returns this node's lease margins.
         async fn lease_margins(
             &self,
             request: tonic::Request<super::Empty>,
@@ -768,8 +765,7 @@ pub mod peer_server {
             tonic::Response<::proto::client::VolumesReply>,
             tonic::Status,
         >;
-        /// Checks whether this node can find the record of a prospective witness. Services of functional level 2 and below do
-        /// not have this call.
+        /// Checks whether this node can find the record of a prospective witness.
         async fn find_witness(
             &self,
             request: tonic::Request<super::FindWitnessRequest>,

@@ -7,7 +7,7 @@ use cluster_state::State;
 use cluster_state::command::{Description, MemberCommand};
 use ip_address::Interfaces;
 use ip_address::dhcp::Client;
-use model::{ResourceId, Value, Version, Win32Code};
+use model::{ResourceId, Value, Win32Code};
 use resource_schema::types::ip_address::{DHCP_ADDRESS, DHCP_MASK, DHCP_SERVER, LEASE_EXPIRES, LEASE_OBTAINED};
 use std::io;
 use std::net::Ipv4Addr;
@@ -22,9 +22,6 @@ pub(super) async fn release_lease(api: &ClientApi, state: &State, resource: Reso
         stored(state, DHCP_ADDRESS).zip(stored(state, DHCP_SERVER)).ok_or(Win32Code::ERROR_INVALID_STATE)?;
     let offline = state.resource_runtime(resource).filter(|runtime| !runtime.may_be_running);
     let attempt = offline.ok_or(Win32Code::ERROR_RESOURCE_ONLINE)?.attempt;
-    if state.version() < Version::THIRD {
-        return Err(Win32Code::ERROR_CLUSTER_UPGRADE_INCOMPLETE);
-    }
     // The cluster forgets the lease first, so that no start relies on one that the server has given to another client.
     let texts = [DHCP_ADDRESS, DHCP_SERVER, DHCP_MASK].map(|name| (name.to_owned(), Value::Sz(String::new())));
     let times = [LEASE_OBTAINED, LEASE_EXPIRES].map(|name| (name.to_owned(), Value::Qword(0)));

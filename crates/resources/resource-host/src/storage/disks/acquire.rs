@@ -63,7 +63,7 @@ impl AttemptDisks {
                 locations.push(directory.to_owned());
             }
         }
-        self.health.start(context, spec);
+        self.health.start(spec);
         Ok(self.disks().iter().map(Disk::display_name).chain(locations).collect::<Vec<_>>().join(", "))
     }
 

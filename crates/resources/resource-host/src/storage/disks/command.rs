@@ -117,10 +117,8 @@ pub(super) fn to_failure(context: &Context, DiskError { kind, message }: DiskErr
         }
         DiskErrorKind::Configuration => (Win32Code::ERROR_CLUSTER_RESOURCE_CONFIGURATION_ERROR, message),
         DiskErrorKind::NoLease => return crate::process::attempt::no_lease(),
-        DiskErrorKind::Unreachable if context.start.level >= model::Feature::Preconditions.since().level.into() => {
-            (Win32Code::ERROR_CLUSTER_DISK_NOT_CONNECTED, message)
-        }
-        DiskErrorKind::Failed | DiskErrorKind::Busy | DiskErrorKind::Unreachable | DiskErrorKind::Unsupported => {
+        DiskErrorKind::Unreachable => (Win32Code::ERROR_CLUSTER_DISK_NOT_CONNECTED, message),
+        DiskErrorKind::Failed | DiskErrorKind::Busy | DiskErrorKind::Unsupported => {
             (Win32Code::ERROR_RESOURCE_FAILED, message)
         }
     };

@@ -5,7 +5,7 @@ use super::multipath_key::MultipathKey;
 use super::{AttemptDisks, key, mount_points, peers};
 use block_device::operation::PathReport;
 use block_device::{Disk, DiskError, DiskErrorKind, DiskOperation, PathState, Stack, multipathd};
-use model::{Feature, Version, Win32Code};
+use model::Win32Code;
 use resource_types::{Context, DiskSpec, Failure, Stopwatch, Stream};
 use std::cell::{Cell, RefCell};
 use std::collections::BTreeMap;
@@ -51,10 +51,9 @@ pub(super) struct Health {
 }
 
 impl Health {
-    pub(super) fn start(&self, context: &Context, spec: &DiskSpec) {
-        let has_level = context.start.level >= Version::THIRD.level.into();
-        self.may_stay_mounted.set(has_level && spec.reservation.is_some() && !spec.mounts.is_empty());
-        self.is_volume.set(has_level && spec.is_shared_volume);
+    pub(super) fn start(&self, spec: &DiskSpec) {
+        self.may_stay_mounted.set(spec.reservation.is_some() && !spec.mounts.is_empty());
+        self.is_volume.set(spec.is_shared_volume);
     }
 
     pub(super) fn warning(&self) -> Option<String> {
@@ -141,7 +140,7 @@ impl AttemptDisks {
     /// Repeats a check that has timed out while I/O is queued, unless another node reaches the disk (policies 36.4).
     /// DeadlockTimeout limits the wait.
     async fn check_while_nobody_has_a_path(&self, context: &Context, spec: &DiskSpec) -> Result<(), DiskError> {
-        let may_wait = context.start.level >= Feature::Preconditions.since().level.into() && !self.health.is_lost.get();
+        let may_wait = !self.health.is_lost.get();
         let (total, mut was_lost_everywhere) = (Stopwatch::start(), false);
         loop {
             let (output, attempt) = (Rc::new(DiskOutput::default()), Stopwatch::start());

@@ -5,7 +5,6 @@ use super::multipath_key::MultipathKey;
 use super::{AttemptDisks, key, mount_points, peers, record};
 use block_device::operation::{Release, ReleaseMode};
 use block_device::{DiskError, DiskOperation};
-use model::Version;
 use resource_types::{Context, DiskSpec};
 
 impl AttemptDisks {
@@ -43,9 +42,9 @@ impl AttemptDisks {
         if reservation.node_was_missing && !request.is_some_and(|request| request.all_nodes_are_members) {
             return ReleaseMode::Keep;
         }
-        // From level 3 on, that owner can also be a member that has lost the disk.
+        // That owner can also be a member that has lost the disk.
         let (is_held, was_reserved) = (!self.disks().is_empty(), self.held.borrow().was_reserved);
-        if context.start.level < Version::THIRD.level.into() || is_held && !was_reserved {
+        if is_held && !was_reserved {
             return ReleaseMode::Clear(key(context));
         }
         // The next owner of a group that moves takes the reservation anyway, so do not delay the move by asking.

@@ -1,5 +1,5 @@
-//! The NFS server of a group: one `quorate resource-volume` for all its NFS shares, from functional level 3 on. It
-//! serves what [`super::nfs`] exports, under a name that moves with the group.
+//! The NFS server of a group: one `quorate resource-volume` for all its NFS shares. It serves what [`super::nfs`]
+//! exports, under a name that moves with the group.
 
 use crate::context::process::{Exit, Identity, ProcessCommand};
 use crate::context::shared_program::{SharedProgram, SharedProgramSpec};

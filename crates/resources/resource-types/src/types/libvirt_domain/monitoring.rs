@@ -142,7 +142,7 @@ async fn deviation(context: &Context, definition: &Definition) -> Result<Option<
     }
     let live = virsh.live_definition(uuid).await?;
     let (now, before) = (live.written_disks(), definition.written_disks());
-    let has_other_disks = if super::follows_images(context) { now.len() != before.len() } else { now != before };
+    let has_other_disks = now.len() != before.len();
     if now != before
         && let Err(Error::Unusable(why)) = preparation::check_storage(context, &live, COMMAND_TIMEOUT).await
     {

@@ -57,9 +57,6 @@ pub(super) async fn check_images_are_current(context: &Context, definition: &Def
 
 /// Gives libvirt the snapshots of earlier attempts. The domain runs without them too, and their data stays in its images.
 pub(super) async fn redefine_snapshots(context: &Context, definition: &Definition) {
-    if !super::follows_images(context) {
-        return;
-    }
     if let Err(error) = snapshots::remove_stale(definition.name()) {
         context.log(Stream::Host, &format!("cannot remove libvirt's old list of snapshots: {error}"));
     }

@@ -8,7 +8,7 @@ use crate::config_error::ConfigError;
 use crate::context::Context;
 use crate::context::disk::{DiskSpec, FileSystemCheck, Reservation};
 use crate::exec::user_path::{PathError, UserPath};
-use model::{Version, shell_word};
+use model::shell_word;
 use resource_schema::types::physical_disk::{NODE_IS_SILENT, USE_RESERVATIONS};
 use resource_schema::types::virtual_machine::{DEVICES, GROUP_DISKS, IMAGE, TAKE_FROM_OTHERS};
 
@@ -29,12 +29,11 @@ pub(crate) async fn io_options(context: &Context) -> Result<&'static str, Config
     }
 }
 
-/// Returns the disk that the machine must reserve, if any, or the reason why its image is unusable. There is none
-/// before functional level 3, because older versions would not preempt the reservation.
+/// Returns the disk that the machine must reserve, if any, or the reason why its image is unusable.
 pub(crate) async fn disk_to_reserve(context: &Context) -> Result<Option<DiskSpec>, ConfigError> {
     let (start, disks, file) = (&context.start, context.disks(), image(context));
     let query = async |program, arguments| file.run(program, arguments).await;
-    if start.level < Version::THIRD.level.into() || query("stat", &["-L", "-c", "%F"]).await? != "block special file" {
+    if query("stat", &["-L", "-c", "%F"]).await? != "block special file" {
         return Ok(None);
     }
     let (configured, real) = (start.text(IMAGE).trim(), query("realpath", &[]).await?);

@@ -8,7 +8,7 @@ use crate::config_error::ConfigError;
 use crate::context::Context;
 use crate::context::process::{Exit, Identity, ProcessCommand};
 use crate::exec::short_command;
-use model::{ResourceId, Version};
+use model::ResourceId;
 use resource_schema::types::virtual_machine::SANDBOX;
 use std::fs::{Permissions, metadata, set_permissions};
 use std::os::unix::fs::{MetadataExt, PermissionsExt, chown};
@@ -65,8 +65,7 @@ impl Sandbox {
         options: &[String],
     ) -> Result<Sandbox, ConfigError> {
         let start = &context.start;
-        // A service before level 3 gives QEMU a path for the migration that only root can reach.
-        if start.level < Version::THIRD.level.into() || start.dword(SANDBOX, 1) == 0 {
+        if start.dword(SANDBOX, 1) == 0 {
             return Ok(Sandbox::default());
         }
         let is_root = metadata("/proc/self").is_ok_and(|own| own.uid() == 0);
