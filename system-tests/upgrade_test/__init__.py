@@ -1,1 +1,1 @@
-"""The modules of system-tests/upgrade."""
+"""The modules of system-tests/upgrade and system-tests/upgrade-older."""

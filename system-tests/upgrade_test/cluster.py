@@ -1,5 +1,6 @@
 """What the administrator does: forms the cluster, replaces programs, and raises the functional level."""
 
+import json
 from functools import partial
 from pathlib import Path
 
@@ -64,6 +65,13 @@ def raise_level(machine: Machine) -> None:
     highest = int(machine.query(f"node show {machine.name}")["highest_version"])
     machine.run("quorate cluster upgrade")
     require(level(machine) == highest, f"the functional level is not {highest}")
+
+
+def check_older_hosts(machine: Machine, expected: list[str]) -> None:
+    """Checks which nodes `validate` tells to restart. It exits with an error if any other check has one."""
+    findings = json.loads(machine.run("quorate -o json validate || true"))
+    named = [finding["node"] for finding in findings if finding["check"] == "resource host"]
+    require(named == expected, f"validate names the resource hosts of {named} instead of {expected}")
 
 
 def check_agreement(lab: Lab) -> None:

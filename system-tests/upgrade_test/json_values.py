@@ -1,7 +1,7 @@
 """Reads and compares the JSON that scripts get from the command line."""
 
 import shlex
-from collections.abc import Iterable, Iterator
+from collections.abc import Callable, Iterable, Iterator
 from typing import Any
 
 from .machines import Machine
@@ -26,8 +26,8 @@ def group_queries(machine: Machine, group: str) -> Iterator[str]:
         yield from (f"resource show {name}", f"resource properties {name}", f"resource properties {name} --private")
 
 
-def read(machine: Machine, queries: Iterable[str]) -> Values:
-    return {path: value for query in queries for path, value in flatten(query, machine.query(query))}
+def read(ask: Callable[[str], Any], queries: Iterable[str]) -> Values:
+    return {path: value for query in queries for path, value in flatten(query, ask(query))}
 
 
 def flatten(path: str, value: Any) -> Iterator[tuple[str, object]]:

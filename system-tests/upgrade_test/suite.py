@@ -25,11 +25,9 @@ class Suite:
         for workload in (workload for workload in self.workloads if workload.level <= level):
             try:
                 workload.start()
-                self.started.append(workload)
             except Failed as error:
-                if not (workload.released_refusal and workload.released_refusal in str(error)):
-                    raise Failed(f"the old release does not run {workload.name}: {error}") from error
-                workload.delete()
+                raise Failed(f"the old release does not run {workload.name}: {error}") from error
+            self.started.append(workload)
 
     def start_remaining(self) -> None:
         for workload in self.workloads:

@@ -19,10 +19,8 @@ class Workload:
     template: str = ""
     copy_probe: str = ""
     client: str = ""
-    level: int = 1
+    level: int = 0
     queries: list[str] = field(default_factory=list)
-    released_refusal: str = ""
-    corrected_values: json_values.Values = field(default_factory=dict)
 
     recorded_values: json_values.Values = field(init=False, default_factory=dict)
     recorded_processes: dict[str, str] = field(init=False, default_factory=dict)
@@ -40,11 +38,7 @@ class Workload:
         self.wait_until_serving()
         for group in filter(None, (self.group, self.template)):
             self.queries.extend(json_values.group_queries(self.admin, group))
-        self.recorded_values = json_values.read(self.admin, self.queries) | self.corrected_values
-
-    def delete(self) -> None:
-        if any(group["name"] == self.group for group in self.admin.query("group list")):
-            self.admin.run(f"quorate group delete '{self.group}' --force")
+        self.recorded_values = json_values.read(self.admin.query, self.queries)
 
     def locate(self) -> dict[str, str]:
         """Returns the output of the probe for each machine on which it succeeds."""
@@ -86,5 +80,6 @@ class Workload:
         require(now == self.recorded_processes, f"it was restarted: {self.recorded_processes} became {now}")
 
     def check_same_values(self) -> None:
-        changes = list(json_values.differences(self.recorded_values, json_values.read(self.admin, self.queries)))
+        actual = json_values.read(self.admin.query, self.queries)
+        changes = list(json_values.differences(self.recorded_values, actual))
         require(not changes, "\n  ".join(["its JSON differs:", *changes]))
