@@ -1,4 +1,5 @@
 //! Reads processes and mounts from `/proc`, runs programs for their output, and replaces files atomically.
+//! [`PinnedPath`] is the way to a file whose path other users may control.
 //!
 //! An error means that the answer is unknown. Callers must not take it for empty, absent or stopped. Names from the
 //! kernel are bytes, and need not be UTF-8.
@@ -7,9 +8,11 @@
 
 pub mod file;
 pub mod mounts;
+mod pinned_path;
 pub mod process;
 mod program;
 pub mod write_queue;
 
 pub use file::Durability;
+pub use pinned_path::PinnedPath;
 pub use program::{Output, Program, ProgramError};

@@ -1,0 +1,228 @@
+//! Reads and replaces files whose path other users may control, without lending them the rights of this process.
+//!
+//! The path is walked with `openat`, one name at a time, and everything after that goes through descriptors. So nobody
+//! can exchange a part of it between a check and its use. From the first directory on that somebody else can change, no
+//! symbolic link is followed, not even one of root's: whoever controls a directory can move what is in it.
+
+use crate::file::{self, Durability};
+use rustix::fs::{AtFlags, CWD, Mode, OFlags, StatxAttributes, StatxFlags, openat, readlinkat, statx, syncfs};
+use rustix::io::Errno;
+use std::ffi::{OsStr, OsString};
+use std::fs::{File, Metadata};
+use std::io::{self, ErrorKind, Write};
+use std::os::fd::{AsFd, AsRawFd};
+use std::os::unix::ffi::OsStrExt;
+use std::os::unix::fs::MetadataExt;
+use std::path::{Path, PathBuf};
+
+/// The kernel's limit for one path.
+const LINKS_MAX: usize = 40;
+const ROOT: u32 = 0;
+
+/// A name in a directory that is held open. The file need not exist.
+#[derive(Debug)]
+pub struct PinnedPath {
+    directory: File,
+    name: OsString,
+    /// The directories on the way that other users can change.
+    untrusted: Vec<(PathBuf, Access)>,
+    /// The directory of each link that was followed.
+    link_directories: Vec<File>,
+}
+
+/// Why a path is not used. It is the payload of an [`io::Error`] of the kind `PermissionDenied`.
+#[derive(Debug, thiserror::Error)]
+enum Refusal {
+    #[error("{link} is a symbolic link, and users other than root can change {directory}")]
+    Link { link: PathBuf, directory: PathBuf },
+    #[error("the path leads through `..`, and users other than root can change {0}")]
+    Parent(PathBuf),
+    #[error("it has several hard links, and users other than root can change {0}")]
+    HardLink(PathBuf),
+    #[error("it is closed to the users who can change {0}; give it the owner or the group of that directory")]
+    Private(PathBuf),
+    #[error("it is not a regular file")]
+    NotRegular,
+}
+
+impl From<Refusal> for io::Error {
+    fn from(refusal: Refusal) -> io::Error {
+        io::Error::new(ErrorKind::PermissionDenied, refusal)
+    }
+}
+
+impl PinnedPath {
+    /// Opens the directory of a file. Follows only links that no other user can have made or moved.
+    pub fn resolve(path: &Path) -> io::Result<PinnedPath> {
+        let mut pending = names_in_reverse(&std::path::absolute(path)?);
+        let (mut directory, mut walked) = (pin(CWD, "/".as_ref(), OFlags::DIRECTORY)?, PathBuf::new());
+        let (mut untrusted, mut link_directories) = (Vec::<(PathBuf, Access)>::new(), Vec::new());
+        // In a user namespace, the files of the machine's root show with another id.
+        let trusted = [ROOT, directory.metadata()?.uid(), rustix::process::geteuid().as_raw()];
+        while let Some(name) = pending.pop() {
+            let is_last = pending.is_empty();
+            let next = match (!is_last).then(|| pin(&directory, &name, OFlags::DIRECTORY)) {
+                Some(Err(Errno::NOTDIR)) | None => None,
+                Some(next) => Some(next?),
+            };
+            let access = Access::of(&directory.metadata()?);
+            if name != "/" && access.lets_others_replace(&trusted, next.is_some()) {
+                untrusted.push((walked.clone(), access));
+            }
+            let first_untrusted = untrusted.first().map(|(path, _)| path.clone());
+            if let Some(directory) = first_untrusted.clone().filter(|_| name == "..") {
+                return Err(Refusal::Parent(directory).into());
+            }
+            if let Some(next) = next {
+                directory = next;
+                walked.push(name);
+                continue;
+            }
+            let target = match readlinkat(&directory, &name, Vec::new()) {
+                Err(Errno::INVAL | Errno::NOENT) if is_last => {
+                    return Ok(PinnedPath { directory, name, untrusted, link_directories });
+                }
+                Err(Errno::INVAL) => return Err(Errno::NOTDIR.into()),
+                target => target?,
+            };
+            if let Some(directory) = first_untrusted {
+                return Err(Refusal::Link { link: walked.join(name), directory }.into());
+            }
+            if link_directories.len() == LINKS_MAX {
+                return Err(Errno::LOOP.into());
+            }
+            link_directories.push(directory.try_clone()?);
+            pending.extend(names_in_reverse(Path::new(OsStr::from_bytes(target.as_bytes()))));
+        }
+        Err(ErrorKind::IsADirectory.into())
+    }
+
+    /// Returns the metadata of whatever has the name now, without opening or following it.
+    pub fn metadata(&self) -> io::Result<Metadata> {
+        pin(&self.directory, &self.name, OFlags::empty())?.metadata()
+    }
+
+    /// Opens a regular file for reading.
+    ///
+    /// Users who control the path can put a file there that they cannot read, by a hard link or by renaming. The count
+    /// of links does not show that reliably, since they can change it at any time. So the file must be open to them.
+    pub fn open(&self) -> io::Result<File> {
+        let (pinned, metadata) = self.pin_regular_file()?;
+        let access = Access::of(&metadata);
+        for (path, directory) in self.untrusted.iter().filter(|(_, directory)| !access.has_owner_of(directory)) {
+            if metadata.nlink() > 1 {
+                return Err(Refusal::HardLink(path.clone()).into());
+            }
+            if !access.is_shared_with(directory) {
+                return Err(Refusal::Private(path.clone()).into());
+            }
+        }
+        File::open(descriptor_path(&pinned))
+    }
+
+    /// Creates or replaces the file, atomically and durably. `prepare` can set the owner or other metadata before the
+    /// file appears.
+    ///
+    /// A file that is itself a mount point, as is common in containers, is overwritten in place and keeps its metadata.
+    pub fn replace(&self, bytes: &[u8], mode: u32, prepare: impl FnOnce(&File) -> io::Result<()>) -> io::Result<()> {
+        let path = descriptor_path(&self.directory).join(&self.name);
+        let mut written = None;
+        // Flushed here, through descriptors: `Durable` may open the file by its name.
+        let replaced = file::replace_shared(&path, bytes, mode, Durability::Volatile, |new| {
+            prepare(new)?;
+            written.insert(new.try_clone()?).sync_all()
+        });
+        match replaced {
+            Err(busy) if busy.kind() == ErrorKind::ResourceBusy => self.overwrite_mount_point(bytes, busy),
+            replaced => replaced.and_then(|()| written.iter().try_for_each(|new| self.sync_directories(new))),
+        }
+    }
+
+    /// Flushes the file, and the names that lead to it: an editor may have renamed it into place, or changed a link.
+    pub fn sync(&self) -> io::Result<()> {
+        let opened = self.open()?;
+        file::sync(&opened)?;
+        self.sync_directories(&opened)
+    }
+
+    fn sync_directories(&self, opened: &File) -> io::Result<()> {
+        for directory in self.link_directories.iter().chain([&self.directory]) {
+            match File::open(descriptor_path(directory)) {
+                // A directory may be writable without being readable.
+                Err(error) if error.kind() == ErrorKind::PermissionDenied => syncfs(opened)?,
+                directory => file::sync(&directory?)?,
+            }
+        }
+        Ok(())
+    }
+
+    fn overwrite_mount_point(&self, bytes: &[u8], busy: io::Error) -> io::Result<()> {
+        let (pinned, _) = self.pin_regular_file()?;
+        // Only root mounts. Any other busy file may be a hard link.
+        let attributes = statx(&pinned, "", AtFlags::EMPTY_PATH, StatxFlags::empty())?.stx_attributes;
+        if !attributes.contains(StatxAttributes::MOUNT_ROOT) {
+            return Err(busy);
+        }
+        let mut opened = File::options().write(true).truncate(true).open(descriptor_path(&pinned))?;
+        opened.write_all(bytes)?;
+        file::sync(&opened)
+    }
+
+    /// Checks the type before the file is opened: opening a FIFO blocks, and opening a device can have effects.
+    fn pin_regular_file(&self) -> io::Result<(File, Metadata)> {
+        let pinned = pin(&self.directory, &self.name, OFlags::empty())?;
+        let metadata = pinned.metadata()?;
+        if metadata.is_file() { Ok((pinned, metadata)) } else { Err(Refusal::NotRegular.into()) }
+    }
+}
+
+/// The owner, group and mode of a file or a directory.
+#[derive(Clone, Copy, Debug)]
+struct Access {
+    owner: u32,
+    group: u32,
+    mode: Mode,
+}
+
+impl Access {
+    fn of(metadata: &Metadata) -> Access {
+        Access { owner: metadata.uid(), group: metadata.gid(), mode: Mode::from_raw_mode(metadata.mode()) }
+    }
+
+    /// Returns whether other users can put an entry of their choice into this directory. An ACL that lets them write
+    /// shows in the bits of the group.
+    fn lets_others_replace(&self, trusted: &[u32], entry_is_directory: bool) -> bool {
+        // They can move a file or a link of root's into /tmp, but only a directory that they can change themselves.
+        let is_protected = entry_is_directory && self.mode.contains(Mode::SVTX);
+        !trusted.contains(&self.owner) || self.mode.intersects(Mode::WGRP | Mode::WOTH) && !is_protected
+    }
+
+    fn has_owner_of(&self, directory: &Access) -> bool {
+        self.owner == directory.owner && self.owner != ROOT
+    }
+
+    /// Returns whether everybody may read this file, or it belongs to the group of the directory or to one of its users.
+    fn is_shared_with(&self, directory: &Access) -> bool {
+        let has_its_group = self.group == directory.group && self.group != ROOT;
+        let is_of_a_writer = self.owner != ROOT && directory.mode.contains(Mode::WGRP);
+        self.mode.contains(Mode::ROTH) || has_its_group && (self.mode.contains(Mode::RGRP) || is_of_a_writer)
+    }
+}
+
+/// Returns a descriptor that stands for what has this name, without opening it or following a link.
+fn pin(directory: impl AsFd, name: &OsStr, flags: OFlags) -> Result<File, Errno> {
+    openat(directory, name, flags | OFlags::PATH | OFlags::NOFOLLOW | OFlags::CLOEXEC, Mode::empty()).map(File::from)
+}
+
+/// Returns a path that leads to this very file, whatever has become of its name.
+fn descriptor_path(pinned: &File) -> PathBuf {
+    format!("/proc/self/fd/{}", pinned.as_raw_fd()).into()
+}
+
+/// The first name of an absolute path is `/`, which `openat` looks up in no directory.
+fn names_in_reverse(path: &Path) -> Vec<OsString> {
+    path.iter().rev().map(OsStr::to_owned).collect()
+}
+
+#[cfg(test)]
+mod tests;
