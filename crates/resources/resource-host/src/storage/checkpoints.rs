@@ -3,18 +3,20 @@
 //!
 //! If this node was the last to save a file, the local copy is kept, because it may have been edited while the resource
 //! was offline. So a file is synced when it is saved, and one that a crash has damaged is not kept.
+//!
+//! The application's user may control the path of a file, so every access goes through [`PinnedPath`].
 
 use super::crash_damage::{DirtyMarker, looks_damaged};
 use crate::monitor::reporter::AttemptReporter;
 use model::checkpoint::{Checkpoint, FILE_BYTES_MAX, FILES_BYTES_MAX, FileImage, SavedFile, total_size_error};
 use nix::unistd::{Gid, Group, Uid, User};
-use os::Durability::Durable;
+use os::PinnedPath;
 use resource_types::{Context, Reporter, Stream};
-use rustix::fs::{XattrFlags, fsetxattr, getxattr};
+use rustix::fs::{XattrFlags, fgetxattr, fsetxattr};
 use std::cell::{Cell, OnceCell, RefCell};
 use std::collections::BTreeMap;
 use std::convert::Infallible;
-use std::fs::{self, File, Metadata, Permissions};
+use std::fs::{File, Metadata, Permissions};
 use std::io::{self, Read};
 use std::os::unix::fs::{MetadataExt, PermissionsExt, fchown};
 use std::path::{Path, PathBuf};
@@ -92,7 +94,8 @@ enum RestoreOutcome {
 
 enum ReadOutcome {
     Unchanged,
-    Read(Fingerprint, Result<FileImage, String>),
+    /// Without a fingerprint, the next poll tries again: the obstacle may lie outside the file.
+    Read(Option<Fingerprint>, Result<FileImage, String>),
 }
 
 impl Checkpoints {
@@ -214,7 +217,12 @@ impl Checkpoints {
     }
 
     /// Records the result of reading a file. Returns the report to send, or `None` if nothing has changed.
-    fn record(&self, path: &str, fingerprint: Fingerprint, image: Result<FileImage, String>) -> Option<SavedFile> {
+    fn record(
+        &self,
+        path: &str,
+        fingerprint: Option<Fingerprint>,
+        image: Result<FileImage, String>,
+    ) -> Option<SavedFile> {
         let mut files = self.files.borrow_mut();
         let others = files.iter().filter(|(other, _)| *other != path);
         let other_bytes: usize = others.filter_map(|(_, known)| Some(known.image.as_ref()?.content.len())).sum();
@@ -223,7 +231,7 @@ impl Checkpoints {
             false => Ok(image),
         });
         let known = files.get_mut(path)?;
-        known.fingerprint = Some(fingerprint);
+        known.fingerprint = fingerprint;
         match &image {
             // An unchanged file is skipped only if this node saved it. The node that runs the resource must become the
             // last to have saved it, so that edits made here while the resource is offline are kept.
@@ -242,26 +250,30 @@ impl Checkpoints {
 /// Reads a file if it has changed. A file that is being written is left for the next poll, and a deleted file keeps its
 /// saved content.
 fn read(path: &Path, before: Option<&Fingerprint>) -> ReadOutcome {
-    let Ok(metadata) = fs::metadata(path) else { return ReadOutcome::Unchanged };
+    match PinnedPath::resolve(path).and_then(|pinned| read_pinned(&pinned, before)) {
+        Ok(outcome) => outcome,
+        Err(error) if error.kind() == io::ErrorKind::NotFound => ReadOutcome::Unchanged,
+        Err(error) => ReadOutcome::Read(None, Err(format!("it cannot be read: {error}"))),
+    }
+}
+
+fn read_pinned(pinned: &PinnedPath, before: Option<&Fingerprint>) -> io::Result<ReadOutcome> {
+    let metadata = pinned.metadata()?;
     let fingerprint = Fingerprint::of(&metadata);
     if before == Some(&fingerprint) {
-        return ReadOutcome::Unchanged;
+        return Ok(ReadOutcome::Unchanged);
     }
-    if !metadata.is_file() {
-        return ReadOutcome::Read(fingerprint, Err("it is not a regular file".into()));
-    }
-    if metadata.len() > FILE_BYTES_MAX as u64 {
-        let reason = format!("it has {} bytes, and at most {FILE_BYTES_MAX} are kept", metadata.len());
-        return ReadOutcome::Read(fingerprint, Err(reason));
-    }
-    let mut content = Vec::new();
-    let read = File::open(path).and_then(|file| file.take(FILE_BYTES_MAX as u64).read_to_end(&mut content));
-    let is_stable = fs::metadata(path).is_ok_and(|after| Fingerprint::of(&after) == fingerprint);
-    match read {
-        Ok(_) if !is_stable => ReadOutcome::Unchanged,
-        Ok(_) => ReadOutcome::Read(fingerprint, Ok(image_of(&metadata, content))),
-        Err(error) => ReadOutcome::Read(fingerprint, Err(format!("it cannot be read: {error}"))),
-    }
+    let file = pinned.open()?;
+    let image = if metadata.len() > FILE_BYTES_MAX as u64 {
+        Err(format!("it has {} bytes, and at most {FILE_BYTES_MAX} are kept", metadata.len()))
+    } else {
+        let mut content = Vec::new();
+        (&file).take(FILE_BYTES_MAX as u64).read_to_end(&mut content)?;
+        Ok(image_of(&metadata, content))
+    };
+    // This also shows that the metadata is that of the file which was opened.
+    let is_stable = Fingerprint::of(&file.metadata()?) == fingerprint;
+    Ok(if is_stable { ReadOutcome::Read(Some(fingerprint), image) } else { ReadOutcome::Unchanged })
 }
 
 fn image_of(metadata: &Metadata, content: Vec<u8>) -> FileImage {
@@ -279,23 +291,17 @@ fn image_of(metadata: &Metadata, content: Vec<u8>) -> FileImage {
 /// A file that cannot be synced is saved all the same: the checkpoint is then its only safe copy.
 async fn sync_or_log(path: &str, reporter: &AttemptReporter) {
     let file = PathBuf::from(path);
-    if let Ok(Err(error)) = spawn_blocking(move || sync(&file)).await {
+    if let Ok(Err(error)) = spawn_blocking(move || PinnedPath::resolve(&file)?.sync()).await {
         reporter.log(Stream::Host, &format!("{path} cannot be synced to its disk: {error}"));
     }
 }
 
-fn sync(path: &Path) -> io::Result<()> {
-    let target = fs::canonicalize(path)?;
-    os::file::sync(&File::open(&target)?)?;
-    // An editor may have renamed the file into place, or have changed a link to it.
-    os::file::sync_parent(&target)?;
-    if target == path { Ok(()) } else { os::file::sync_parent(path) }
-}
-
 /// Restores a file that this node was the last to save, if it is missing or damaged.
 fn restore_own(path: &Path, image: &FileImage, marker: &DirtyMarker) -> io::Result<RestoreOutcome> {
-    let metadata = match fs::metadata(path) {
+    let metadata = match PinnedPath::resolve(path).and_then(|pinned| pinned.metadata()) {
         Err(error) if error.kind() == io::ErrorKind::NotFound => return restore(path, image),
+        // No other node has a newer version, so the resource can start. The next save reports the path.
+        Err(error) if error.kind() == io::ErrorKind::PermissionDenied => return Ok(RestoreOutcome::Kept),
         metadata => metadata?,
     };
     match marker.may_have_crashed(&metadata).then(|| read(path, None)) {
@@ -303,7 +309,7 @@ fn restore_own(path: &Path, image: &FileImage, marker: &DirtyMarker) -> io::Resu
             // The content may have been an edit after all.
             let copy =
                 path.with_file_name(format!(".{}.quorate-damaged", path.file_name().unwrap_or_default().display()));
-            os::file::replace(&copy, &present.content, 0o600, Durable)?;
+            PinnedPath::resolve(&copy)?.replace(&present.content, 0o600, |_| Ok(()))?;
             restore(path, image).map(|_| RestoreOutcome::Repaired(copy))
         }
         // This includes a file that cannot be read, which cannot replace its checkpoint either.
@@ -312,26 +318,21 @@ fn restore_own(path: &Path, image: &FileImage, marker: &DirtyMarker) -> io::Resu
 }
 
 fn restore(path: &Path, image: &FileImage) -> io::Result<RestoreOutcome> {
-    // Write through symbolic links instead of replacing them.
-    let path = fs::canonicalize(path).unwrap_or_else(|_| path.to_owned());
-    if matches!(read(&path, None), ReadOutcome::Read(_, Ok(present)) if present == *image) {
+    let pinned = PinnedPath::resolve(path)?;
+    if matches!(read_pinned(&pinned, None), Ok(ReadOutcome::Read(_, Ok(present))) if present == *image) {
         return Ok(RestoreOutcome::Kept);
     }
-    match os::file::replace_shared(&path, &image.content, 0o600, Durable, |new| set_metadata(new, &path, image)) {
-        // The file is itself a mount point, as is common in containers, so overwrite it in place.
-        Err(error) if error.kind() == io::ErrorKind::ResourceBusy => {
-            fs::write(&path, &image.content).and_then(|()| sync(&path))?
-        }
-        written => written?,
-    }
+    pinned.replace(&image.content, 0o600, |new| set_metadata(new, &pinned, image))?;
     Ok(RestoreOutcome::Written)
 }
 
-fn set_metadata(file: &File, old: &Path, image: &FileImage) -> io::Result<()> {
+fn set_metadata(file: &File, old: &PinnedPath, image: &FileImage) -> io::Result<()> {
     fchown(file, Some(user_id(&image.owner)?), Some(group_id(&image.group)?))?;
     file.set_permissions(Permissions::from_mode(image.mode))?;
     let mut label = [0; 256];
-    if let Ok(length) = getxattr(old, SELINUX_XATTR, &mut label[..]) {
+    if let Ok(old) = old.open()
+        && let Ok(length) = fgetxattr(old, SELINUX_XATTR, &mut label[..])
+    {
         // If the label cannot be set, the one inherited from the directory has to do.
         let _ = fsetxattr(file, SELINUX_XATTR, &label[..length], XattrFlags::empty());
     }
@@ -359,6 +360,7 @@ fn unknown(kind: &str, name: &str) -> io::Error {
 #[cfg(test)]
 mod tests {
     use super::*;
+    use std::fs;
 
     fn marker(state_dir: &Path) -> DirtyMarker {
         DirtyMarker::new(state_dir, model::ResourceId(model::Guid([1; 16])))
@@ -372,6 +374,7 @@ mod tests {
     #[test]
     fn restore_reproduces_the_saved_file() {
         let directory = tempfile::tempdir().unwrap();
+        fs::set_permissions(&directory, Permissions::from_mode(0o755)).unwrap();
         let path = directory.path().join("web.conf");
         let saved = image("port=80\n", 0o640);
         assert_eq!(restore(&path, &saved).unwrap(), RestoreOutcome::Written);
@@ -402,6 +405,31 @@ mod tests {
         let unknown_owner = FileImage { owner: "no-such-user".into(), ..image("x", 0o600) };
         assert!(restore(&path, &unknown_owner).unwrap_err().to_string().contains("no-such-user"));
         assert_eq!(fs::read_to_string(&path).unwrap(), "saved");
+    }
+
+    #[test]
+    fn links_that_others_control_are_neither_read_nor_written() {
+        let directory = tempfile::tempdir().unwrap();
+        let [key, open] = ["key", "open"].map(|name| directory.path().join(name));
+        fs::write(&key, "private").unwrap();
+        fs::create_dir(&open).unwrap();
+        fs::set_permissions(&open, Permissions::from_mode(0o777)).unwrap();
+        let link = |name: &str, target: &Path| std::os::unix::fs::symlink(target, open.join(name)).unwrap();
+        link("file", &key);
+        link("directory", directory.path());
+        let (saved, marker) = (image("port=80\n", 0o644), marker(directory.path()));
+        marker.set().unwrap();
+        for path in ["file", "directory/key", "directory/missing"].map(|name| open.join(name)) {
+            assert!(matches!(read(&path, None), ReadOutcome::Read(None, Err(why)) if why.contains("symbolic link")));
+            assert!(restore(&path, &saved).unwrap_err().to_string().contains("symbolic link"));
+            assert_eq!(restore_own(&path, &saved, &marker).unwrap(), RestoreOutcome::Kept);
+        }
+        let damaged = open.join("web.conf");
+        restore(&damaged, &image("port=", 0o644)).unwrap();
+        link(".web.conf.quorate-damaged", &key);
+        assert!(restore_own(&damaged, &saved, &marker).unwrap_err().to_string().contains("symbolic link"));
+        assert_eq!(fs::read_to_string(&key).unwrap(), "private");
+        assert!(!directory.path().join("missing").exists());
     }
 
     #[test]
