@@ -3,8 +3,7 @@
 //! A group with the property [`COPIES`] is a *template*, and never runs itself. The cluster derives one group per node
 //! from it. These copies are not configuration, so files, restores and the history leave them out.
 
-use crate::keys::{FUNCTIONAL_LEVEL, GROUPS, RESOURCES};
-use crate::stored::number;
+use crate::keys::{GROUPS, RESOURCES};
 use model::WallTime;
 use model::hive::{Hive, Key, join};
 
@@ -15,8 +14,6 @@ pub const ALL_NODES: u32 = model::limit::NONE;
 pub const COPY_OF: &str = "CopyOf";
 /// Read-only property of a copy: the id of its node.
 pub const COPY_NODE: &str = "CopyNode";
-/// In a backup of a lower functional level, a value named [`COPY_OF`] belongs to the user.
-const LOWEST_LEVEL_WITH_COPIES: u32 = 3;
 
 /// Returns the name that the copy of a group or resource has on a node.
 pub fn copy_name(name: &str, node: &str) -> String {
@@ -26,9 +23,6 @@ pub fn copy_name(name: &str, node: &str) -> String {
 /// Returns the database without the groups and resources that are copies.
 pub fn without_copies(hive: &Hive) -> Hive {
     let mut configured = hive.clone();
-    if number(hive.root(), FUNCTIONAL_LEVEL) < Some(LOWEST_LEVEL_WITH_COPIES) {
-        return configured;
-    }
     for class in [GROUPS, RESOURCES] {
         for copy in hive.key(class).into_iter().flat_map(Key::subkeys).filter(|key| key.value(COPY_OF).is_some()) {
             configured.delete_key(&join(class, copy.name()), true, WallTime(0)).expect("the key was just listed");

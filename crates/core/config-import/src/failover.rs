@@ -3,7 +3,6 @@
 use crate::configuration::{Configuration, Group, Resource, WATCHDOG_TIMEOUT};
 use config_file::writer::Tree;
 use model::Value;
-use model::level::SUPPORTED_VERSIONS;
 use model::release::TERMINATE_TIMEOUT_MS;
 use resource_schema::ocf::AgentName;
 use resource_schema::{LEFTOVER, Leftover, ResourceSettings};
@@ -75,12 +74,7 @@ fn leftover(resource: &Resource) -> Leftover {
             _ => None,
         });
     let property = |wanted: &str| values[LEFTOVER_INPUTS.iter().position(|name| *name == wanted)?].as_ref();
-    ResourceSettings {
-        type_name: &resource.type_name,
-        level: SUPPORTED_VERSIONS.highest.level.into(),
-        property: &property,
-    }
-    .leftover()
+    ResourceSettings { type_name: &resource.type_name, property: &property }.leftover()
 }
 
 fn terminate_ms(resource: &Resource) -> u64 {

@@ -34,15 +34,6 @@ impl Node {
         self.status.voters.voters == [self.me]
     }
 
-    /// Returns true if this node is quarantined and no other node works. Quarantine keeps groups on better nodes, so it
-    /// is pointless then (policies 13.9). A node that is up but lags does not count: it keeps its lease only because no
-    /// other node could take its groups (leases 18).
-    pub(crate) fn is_quarantined_survivor(&self) -> bool {
-        let is_working = |node: &NodeId| self.state.active_incarnation(*node).is_some() && !self.lag.is_lagging(*node);
-        let is_alone = || !self.state.config().nodes.keys().any(is_working);
-        self.state.is_kept_out_by_quarantine(self.me.node) && is_alone()
-    }
-
     /// Returns true while the node must not campaign yet.
     pub(crate) fn must_wait_for_peers(&mut self, now: BootTime) -> bool {
         let until = *self.stale_log_guard.until.get_or_insert(now.plus_ms(self.stale_log_guard.wait_ms));

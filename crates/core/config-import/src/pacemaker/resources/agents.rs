@@ -10,7 +10,6 @@ use crate::pacemaker::plan::{Kind, Plan, Resource};
 use crate::pacemaker::{AgentName, AgentStatus, alerts};
 use config_file::writer::Tree;
 use model::Value;
-use model::level::SUPPORTED_VERSIONS;
 use resource_schema::{LEFTOVER, Leftover, ResourceSettings, check_power_agent};
 
 /// What else the CIB has.
@@ -171,6 +170,5 @@ fn is_exclusive(primitive: &Primitive, agent: &AgentName) -> bool {
     let values: Vec<_> =
         primitive.parameters.iter().map(|(name, pair)| (name, Value::Sz(pair.value().into()))).collect();
     let property = |wanted: &str| values.iter().find(|(name, _)| *name == wanted && wanted != LEFTOVER).map(|it| &it.1);
-    let (type_name, level) = (agent.to_string(), SUPPORTED_VERSIONS.highest.level.into());
-    ResourceSettings { type_name: &type_name, level, property: &property }.leftover() == Leftover::Exclusive
+    ResourceSettings { type_name: &agent.to_string(), property: &property }.leftover() == Leftover::Exclusive
 }
