@@ -8,6 +8,7 @@ pub const NAME_BYTES_MAX: usize = 128;
 /// Half of what the kernel allows for one environment variable.
 pub const VALUE_BYTES_MAX: usize = 64 * 1024;
 const PREFIX: &str = "${secret:";
+/// `apply` masks the command of a rolling update with these, so a change needs a new functional level.
 const SENSITIVE_WORDS: &[&str] =
     &["password", "passwd", "passphrase", "secret", "token", "privatekey", "primarykey", "accesskey", "apikey"];
 
@@ -76,10 +77,28 @@ pub fn has_sensitive_name(name: &str) -> bool {
     SENSITIVE_WORDS.iter().any(|word| letters.contains(word))
 }
 
-/// Returns whether a text is a password, going by its name. A reference alone reveals nothing.
+/// Returns whether a text is a password, going by its name.
 pub fn is_password(name: &str, text: &str) -> bool {
+    is_written_out(text) && has_sensitive_name(name)
+}
+
+/// Like [`is_password`], for the parameter of another program, whose name may be abbreviated. It errs too often for
+/// listings and exports, which scripts use.
+pub fn may_be_password(name: &str, text: &str) -> bool {
+    let name = name.to_ascii_lowercase();
+    let ends_with = |endings: &[&str]| endings.iter().any(|ending| name.ends_with(ending));
+    let is_path = text.starts_with('/');
+    let is_sensitive = has_sensitive_name(&name)
+        || ends_with(&["pass", "pw", "pwd", "cookie", "community", "psk"])
+        || ends_with(&["key", "auth", "credentials"]) && !is_path;
+    let is_location = is_path && ends_with(&["file", "path", "script", "dir"]);
+    is_sensitive && !is_location && !text.is_empty()
+}
+
+/// Returns false for a text that reveals nothing: an empty one, or a reference alone.
+pub fn is_written_out(text: &str) -> bool {
     let is_reference = text.strip_prefix(PREFIX).and_then(split_name).is_some_and(|(_, rest)| rest.is_empty());
-    !text.is_empty() && !is_reference && has_sensitive_name(name)
+    !text.is_empty() && !is_reference
 }
 
 /// Splits a `NAME=VALUE` whose value is a password.

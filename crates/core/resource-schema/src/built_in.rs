@@ -1,6 +1,7 @@
 //! The static description of a built-in resource type: its name, its properties and everything else that the cluster
 //! needs to know about it.
 
+use crate::declarations::{Data, Safeguards};
 use crate::leftover::{Leftover, LeftoverRule};
 use crate::ocf::{self, AgentName};
 use model::fold;
@@ -51,9 +52,8 @@ pub struct BuiltInType {
     pub reconfigurable: &'static [&'static str],
     /// Control codes that an online resource executes.
     pub controls: &'static [u32],
-    /// The rule for what a resource may leave on a node after its processes are gone. There is no default, because a
-    /// wrong one would let a resource run twice.
-    pub leftover: LeftoverRule,
+    /// There is no default, because a wrong one would let a resource run twice, lose data or show a secret.
+    pub safeguards: Safeguards,
     /// The type supports live migration.
     pub migrates: bool,
     /// Resources of the type may run on several nodes at once, as copies.
@@ -67,7 +67,7 @@ impl BuiltInType {
     }
 
     /// Returns a description with the defaults that suit most types.
-    pub(crate) const fn new(name: &'static str, implementation: &'static str, leftover: LeftoverRule) -> BuiltInType {
+    pub(crate) const fn new(name: &'static str, implementation: &'static str, safeguards: Safeguards) -> BuiltInType {
         BuiltInType {
             name,
             implementation,
@@ -81,7 +81,7 @@ impl BuiltInType {
             is_alive_poll_interval_ms: 60_000,
             reconfigurable: &[],
             controls: &[],
-            leftover,
+            safeguards,
             migrates: false,
             can_be_copied: false,
         }
@@ -90,7 +90,7 @@ impl BuiltInType {
     /// Returns true if the type may start something that the resource host cannot kill, as with `systemctl start`, and
     /// that only its `terminate` stops.
     pub fn may_outlive_host(&self) -> bool {
-        !matches!(self.leftover, LeftoverRule::Always(Leftover::Nothing))
+        !matches!(self.safeguards.stop_proof.leftover, LeftoverRule::Always(Leftover::Nothing))
     }
 
     /// Returns all private properties that have an effect, including the optional ones.
@@ -110,6 +110,12 @@ pub fn find(name: &str) -> Option<&'static BuiltInType> {
 /// (`ocf:heartbeat:pgsql`).
 pub fn implementation(type_name: &str) -> Option<&'static BuiltInType> {
     if AgentName::is_agent_type(type_name) { Some(&ocf::TYPE) } else { find(type_name) }
+}
+
+/// Returns where the resources of a type have their data. The name is spelled as the cluster has registered it.
+pub fn data(type_name: &str) -> Data {
+    let known = crate::BUILT_IN_TYPES.iter().find(|known| known.name == type_name);
+    known.map_or(Data::Unknown("the type is not built in"), |known| known.safeguards.data)
 }
 
 /// Returns the private properties of a built-in type, or none for any other type.

@@ -46,7 +46,7 @@ pub(crate) const LEFTOVER_PROPERTY: Property = text(
 
 impl ResourceSettings<'_> {
     pub fn leftover(&self) -> Leftover {
-        match implementation(self.type_name).map(|known| known.leftover) {
+        match implementation(self.type_name).map(|known| known.safeguards.stop_proof.leftover) {
             None => Leftover::Nothing,
             Some(LeftoverRule::Always(leftover)) => leftover,
             Some(LeftoverRule::Depends(rule)) => rule(self),

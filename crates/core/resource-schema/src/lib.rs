@@ -1,5 +1,5 @@
-//! The schema of the built-in resource types: their names, properties, classes and leftovers, one file each in `types/`.
-//! The cluster and its clients decide with it, and send a resource host a [`Start`].
+//! The schema of the built-in resource types: their names, properties, classes and safeguards, one file each in
+//! `types/`. The cluster and its clients decide with it, and send a resource host a [`Start`].
 //!
 //! Out of scope: what a type does, which is in the crate `resource-types`. This crate opens no files.
 //!
@@ -7,6 +7,7 @@
 
 mod built_in;
 pub mod control_codes;
+pub mod declarations;
 pub mod health_properties;
 mod leftover;
 pub mod mount_properties;
@@ -18,11 +19,11 @@ mod start;
 pub mod storage_in_use;
 pub mod types;
 
-pub use built_in::{BuiltInType, CAN_BE_QUORUM, ResourceClass, find, implementation, private_properties};
+pub use built_in::{BuiltInType, CAN_BE_QUORUM, ResourceClass, data, find, implementation, private_properties};
 pub use leftover::{LEFTOVER, Leftover, LeftoverRule, ResourceSettings};
 pub use name_error::NameError;
 pub use network_names::{NetworkNames, aliases};
-pub use secrets::{Secrets, is_command_line};
+pub use secrets::{Secrets, is_command_line, is_password};
 pub use start::Start;
 pub use types::BUILT_IN_TYPES;
 pub use types::cloud_witness::CLOUD_WITNESS;

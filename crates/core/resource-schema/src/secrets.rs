@@ -1,9 +1,8 @@
-//! The secrets of one attempt, and the properties that must not have any.
+//! The secrets of one attempt, and the properties that have secrets or must not have any.
 
-use crate::types::{
-    container, drbd, file_share, generic_application, libvirt_domain, physical_disk, scheduled_task, virtual_machine,
-};
-use model::secret::MASK;
+use crate::built_in::{find, implementation};
+use crate::declarations::SecretPlace;
+use model::secret::{self, MASK};
 
 #[derive(Clone, PartialEq, Default, Debug)]
 pub struct Secrets {
@@ -29,26 +28,31 @@ impl Secrets {
     }
 }
 
-/// The properties that become arguments of a program, which every user of the machine can see.
-const COMMAND_LINES: [(&str, &[&str]); 8] = [
-    (container::TYPE.name, &["Command", "HealthCheck", "Image", "Options"]),
-    (drbd::TYPE.name, &["MountPoints", "MountOptions"]),
-    (file_share::TYPE.name, &["Options"]),
-    (generic_application::TYPE.name, &["CommandLine", "HealthCheck"]),
-    (libvirt_domain::TYPE.name, &["HealthCheck", "TpmState"]),
-    (physical_disk::TYPE.name, &["AdditionalDisks", "DiskId", "LogicalVolumes", "MountPoints", "MountOptions"]),
-    (scheduled_task::TYPE.name, &["CommandLine"]),
-    (virtual_machine::TYPE.name, &["HealthCheck", "Image", "Options"]),
-];
+/// Returns whether the text of a private property is a password, by the declaration of its type or else by its name.
+pub fn is_password(type_name: &str, property: &str, text: &str) -> bool {
+    let is_declared = implementation(type_name).is_some_and(|known| match known.safeguards.secrets.place {
+        SecretPlace::Parameters => secret::may_be_password(property, text),
+        place => place.includes(property),
+    });
+    (is_declared || secret::has_sensitive_name(property)) && secret::is_written_out(text)
+}
 
 pub fn is_command_line(type_name: &str, property: &str) -> bool {
-    let of_type = COMMAND_LINES.iter().filter(|(name, _)| name.eq_ignore_ascii_case(type_name));
-    of_type.flat_map(|(_, names)| *names).any(|name| name.eq_ignore_ascii_case(property))
+    let names = find(type_name).map_or(&[][..], |known| known.safeguards.secrets.command_lines);
+    names.iter().any(|name| name.eq_ignore_ascii_case(property))
 }
 
 #[cfg(test)]
 mod tests {
     use super::*;
+
+    #[test]
+    fn passwords_are_declared_or_guessed() {
+        assert!(is_password("Power Agent", "options", "ip=a") && !is_password("Container", "Options", "ip=a"));
+        assert!(is_password("ocf:heartbeat:db2", "dbpw", "x") && !is_password("Generic Script", "dbpw", "x"));
+        assert!(is_password("Fax", "Password", "x") && !is_password("Fax", "User", "x"));
+        assert!(!is_password("Physical Disk", "LuksPassphrase", "${secret:luks}"));
+    }
 
     #[test]
     fn overlapping_and_multi_line_secrets_are_masked() {

@@ -364,7 +364,6 @@ pub struct AssessmentQuery {
     pub groups: ::prost::alloc::vec::Vec<::prost::alloc::string::String>,
 }
 /// The service's verdict on the cluster, which is healthy if the freshness is CURRENT and there are no problems.
-#[non_exhaustive]
 #[derive(Clone, PartialEq, ::prost::Message)]
 pub struct Assessment {
     #[prost(enumeration = "Freshness", tag = "1")]
@@ -380,7 +379,6 @@ pub struct Assessment {
     pub findings: ::prost::alloc::vec::Vec<Finding>,
 }
 /// Something that is not in its desired state.
-#[non_exhaustive]
 #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
 pub struct Problem {
     /// node, group, affinity, health (a health fault) or degraded (lost redundancy).
@@ -2100,7 +2098,6 @@ impl Consistency {
     }
 }
 /// Whether the states in a reply can be trusted. If several reasons apply, the first one is given.
-#[non_exhaustive]
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, PartialOrd, Ord, ::prost::Enumeration)]
 #[repr(i32)]
 pub enum Freshness {

@@ -33,9 +33,8 @@ impl World {
             Scene { now: *now, computers, network, quorum_witness, state, disk_allowance_ms: self.disk_allowance_ms() };
         let healthy = healthy_nodes(&scene);
         let has_votes = can_elect(&scene, &healthy);
-        // A node that has only just returned may have lost its vote to dynamic quorum. Quarantine is no such excuse.
-        let is_quarantined = healthy.iter().any(|node| state.is_kept_out_by_quarantine(*node));
-        let must_serve = healthy.len() * 2 > state.config().nodes.len() && (has_votes || is_quarantined);
+        // A node that has only just returned may have lost its vote to dynamic quorum.
+        let must_serve = healthy.len() * 2 > state.config().nodes.len() && has_votes;
         let is_stalled = state.index() == self.progress.index && !self.clients.iter().all(Client::is_idle);
         if !must_serve || !is_stalled || healthy != self.progress.healthy {
             self.progress = Progress { index: state.index(), healthy, stalled_since: self.now };

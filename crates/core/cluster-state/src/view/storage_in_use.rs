@@ -4,8 +4,6 @@ use crate::state::State;
 use model::{ResourceId, Value};
 use resource_schema::storage_in_use::{DISK, STORAGE_IN_USE, is_for, values};
 use resource_schema::types::physical_disk::{ADDITIONAL_DISKS, LUKS_PASSPHRASE, VOLUME_GROUP_DISKS};
-use resource_schema::types::virtual_machine::IMAGE;
-use resource_schema::{DISK_ID, PHYSICAL_DISK, VIRTUAL_MACHINE};
 
 impl State {
     pub fn storage_in_use(&self, resource: ResourceId) -> &[String] {
@@ -26,10 +24,8 @@ impl State {
     }
 
     pub(super) fn use_recorded_storage(&self, resource: ResourceId, properties: &mut [(String, Value)]) {
-        let property = match self.config.resource(resource).type_name.as_str() {
-            PHYSICAL_DISK => DISK_ID,
-            VIRTUAL_MACHINE => IMAGE,
-            _ => return,
+        let Some(property) = resource_schema::data(&self.config.resource(resource).type_name).recorded_device() else {
+            return;
         };
         let (typed, recorded) =
             (self.private_sz(resource, property).unwrap_or_default(), self.recorded_disk(resource, property));

@@ -17,6 +17,8 @@ const LEADER_WAIT_MS: u64 = 5_000;
 pub(super) struct Migration {
     /// The peers whose latest link came from an earlier release, and since when.
     older_peers: BTreeMap<NodeId, BootTime>,
+    /// The state is as new as the leader's was after this incarnation began.
+    pub(super) has_leaders_log: bool,
     retry_at: BootTime,
 }
 
@@ -39,7 +41,7 @@ impl Node {
     /// Replaces all the node's own proposals while the state needs the migration.
     pub(super) fn drive_migration(&mut self, now: BootTime) {
         if let Some((peer, since)) = self.migration.older_peers.first_key_value() {
-            if self.is_current() || self.leader().is_none() && now >= since.plus_ms(LEADER_WAIT_MS) {
+            if self.migration.has_leaders_log || self.leader().is_none() && now >= since.plus_ms(LEADER_WAIT_MS) {
                 self.ended = Some(EndCause::OlderPeer(*peer));
             }
         } else if self.is_leader() && self.status.own_term_committed && now >= self.migration.retry_at {

@@ -21,7 +21,7 @@ pub(super) struct Replay {
 
 impl Node {
     /// Returns true once the state includes everything that was committed before this incarnation began, and everything
-    /// that a predecessor has acted on.
+    /// that a predecessor has acted on. A state that needs the migration is never current.
     pub fn is_current(&self) -> bool {
         self.replay.is_over
     }
@@ -43,7 +43,9 @@ impl Node {
             effects.notifications.clear();
             effects.batches.clear();
             let has_read = own_read.iter().chain(&self.responses).any(|(_, it)| *it == ClientResponse::Readable);
-            self.replay.is_over = (has_read || self.was_member) && !self.is_catching_up();
+            self.migration.has_leaders_log |= has_read;
+            self.replay.is_over =
+                (has_read || self.was_member) && !self.is_catching_up() && !self.state.needs_migration();
             effects.missed_notifications = self.is_current();
         }
         let has_lease = self.agent.lease_until().is_some_and(|until| now < until);

@@ -17,6 +17,7 @@ pub use reload::{can_reload, differences};
 pub use variables::{ActionVariables, action_variables, agent_variables, instance_name, is_parameter};
 
 use crate::built_in::BuiltInType;
+use crate::declarations::{Data, Runs, Safeguards, SecretPlace, SecretRule, Serving, StopProof};
 use crate::leftover::{LEFTOVER_PROPERTY, LeftoverRule};
 use model::property::Range;
 use model::property::row::{dword, list, text};
@@ -41,7 +42,18 @@ pub static TYPE: BuiltInType = BuiltInType {
         .unit("ms"),
     ],
     controls: &[crate::control_codes::CALL_AGENT],
-    ..BuiltInType::new("ocf", "ocf", LeftoverRule::Depends(leftover_classes::leftover))
+    ..BuiltInType::new("ocf", "ocf", SAFEGUARDS)
+};
+
+const SAFEGUARDS: Safeguards = Safeguards {
+    stop_proof: StopProof {
+        runs: Runs::Anywhere,
+        leftover: LeftoverRule::Depends(leftover_classes::leftover),
+        cases: crate::types::generic_script::STOP_CASES,
+    },
+    data: Data::Unknown("the script or agent decides"),
+    secrets: SecretRule { place: SecretPlace::Parameters, command_lines: &[] },
+    serving: Serving::OwnCheck,
 };
 
 /// Prefix of the line in which an agent gives the reason for a failure.

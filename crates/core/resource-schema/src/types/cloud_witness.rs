@@ -1,6 +1,7 @@
 //! `Cloud Witness`: a bucket or container that every node can reach.
 
 use crate::built_in::{BuiltInType, CAN_BE_QUORUM};
+use crate::declarations::{Data, Proof, Runs, Safeguards, SecretPlace, SecretRule, Serving, StopCase, StopProof};
 use crate::leftover::{Leftover, LeftoverRule};
 use model::property::row::text;
 
@@ -15,7 +16,18 @@ pub const TYPE: BuiltInType = BuiltInType {
         text("Region", "region of the bucket; if empty, us-east-1"),
     ],
     characteristics: CAN_BE_QUORUM,
-    ..BuiltInType::new(CLOUD_WITNESS, "cloud-witness", LeftoverRule::Always(Leftover::Nothing))
+    ..BuiltInType::new(CLOUD_WITNESS, "cloud-witness", SAFEGUARDS)
+};
+
+const SAFEGUARDS: Safeguards = Safeguards {
+    stop_proof: StopProof {
+        runs: Runs::Nothing,
+        leftover: LeftoverRule::Always(Leftover::Nothing),
+        cases: &[StopCase::usually("nothing", Proof::None("it runs nothing"))],
+    },
+    data: Data::None("the cluster service keeps the record of the witness"),
+    secrets: SecretRule { place: SecretPlace::Encrypted(&["PrimaryKey", "PrimaryToken"]), command_lines: &[] },
+    serving: Serving::None("it has no clients; `quorate validate` tries the storage"),
 };
 
 pub const CLOUD_WITNESS: &str = "Cloud Witness";

@@ -1,6 +1,7 @@
 //! `Container`: a podman or docker container.
 
 use crate::built_in::BuiltInType;
+use crate::declarations::{Data, Proof, Runs, Safeguards, SecretPlace, SecretRule, Serving, StopCase, StopProof};
 use crate::health_properties::{HEALTH_CHECK, HEALTH_CHECK_TIMEOUT, STARTUP_TIME};
 use crate::leftover::{Leftover, LeftoverRule};
 use model::property::Range;
@@ -19,7 +20,21 @@ pub const TYPE: BuiltInType = BuiltInType {
         dword(TERMINATE_DELAY, 10_000, Range::Any, "how long it may take to stop before it is killed").unit("ms"),
     ],
     can_be_copied: true,
-    ..BuiltInType::new("Container", "container", LeftoverRule::Always(Leftover::Nothing))
+    ..BuiltInType::new("Container", "container", SAFEGUARDS)
+};
+
+const SAFEGUARDS: Safeguards = Safeguards {
+    stop_proof: StopProof {
+        runs: Runs::Anywhere,
+        leftover: LeftoverRule::Always(Leftover::Nothing),
+        cases: &[StopCase::usually("nothing", Proof::ControlGroup)],
+    },
+    data: Data::Unknown("the image and the volumes in Options decide"),
+    secrets: SecretRule {
+        place: SecretPlace::Environment,
+        command_lines: &["Command", "HealthCheck", "Image", "Options"],
+    },
+    serving: Serving::HealthCheck,
 };
 
 pub const TERMINATE_DELAY: &str = "TerminateDelay";

@@ -2,6 +2,7 @@
 
 use crate::NameError;
 use crate::built_in::BuiltInType;
+use crate::declarations::{Data, Proof, Runs, Safeguards, SecretPlace, SecretRule, Serving, StopCase, StopProof};
 use crate::leftover::{Leftover, LeftoverRule, ResourceSettings};
 use model::property::Range::Any;
 use model::property::row::{ALL_BITS, SWITCH, dword, list, text};
@@ -32,7 +33,28 @@ pub const TYPE: BuiltInType = BuiltInType {
             "SMB: directory for the server's databases, such as one on the group's disk; if empty, a local directory on the node",
         ),
     ],
-    ..BuiltInType::new(FILE_SHARE, "file-share", LeftoverRule::Depends(leftover))
+    ..BuiltInType::new(FILE_SHARE, "file-share", SAFEGUARDS)
+};
+
+const SAFEGUARDS: Safeguards = Safeguards {
+    stop_proof: StopProof {
+        runs: Runs::Anywhere,
+        leftover: LeftoverRule::Depends(leftover),
+        cases: &[
+            StopCase::PROCESSES,
+            StopCase {
+                example: &[(FILE_SHARE_PROTOCOL, "NFS")],
+                remains: "the export",
+                proof: Proof::None("no client finds it without the group's address"),
+            },
+        ],
+    },
+    data: Data::Directory(PATH),
+    secrets: SecretRule {
+        place: SecretPlace::None("the server authenticates its clients"),
+        command_lines: &["Options"],
+    },
+    serving: Serving::BuiltIn("the server has the share, and the directory is there"),
 };
 
 /// The name of the type.

@@ -1,6 +1,7 @@
 //! `Generic Application`: any program that stays in the foreground.
 
 use crate::built_in::BuiltInType;
+use crate::declarations::{Data, Runs, Safeguards, SecretPlace, SecretRule, Serving, StopCase, StopProof};
 use crate::health_properties::{HEALTH_CHECK, HEALTH_CHECK_TIMEOUT, STARTUP_TIME};
 use crate::leftover::{Leftover, LeftoverRule};
 use model::property::row::{SWITCH, dword, list, text};
@@ -33,7 +34,18 @@ pub const TYPE: BuiltInType = BuiltInType {
     .unit("ms")],
     controls: &[crate::control_codes::SEND_SIGNAL],
     can_be_copied: true,
-    ..BuiltInType::new("Generic Application", "generic-application", LeftoverRule::Always(Leftover::Nothing))
+    ..BuiltInType::new("Generic Application", "generic-application", SAFEGUARDS)
+};
+
+const SAFEGUARDS: Safeguards = Safeguards {
+    stop_proof: StopProof {
+        runs: Runs::BelowHost,
+        leftover: LeftoverRule::Always(Leftover::Nothing),
+        cases: &[StopCase::PROCESSES],
+    },
+    data: Data::Unknown("the program decides"),
+    secrets: SecretRule { place: SecretPlace::Environment, command_lines: &["CommandLine", "HealthCheck"] },
+    serving: Serving::HealthCheck,
 };
 
 pub const STOP_SIGNAL: &str = "StopSignal";

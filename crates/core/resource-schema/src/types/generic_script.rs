@@ -1,7 +1,8 @@
 //! `Generic Script`: an executable that is called with the name of an entry point.
 
 use crate::built_in::BuiltInType;
-use crate::leftover::{LEFTOVER_PROPERTY, Leftover, LeftoverRule, ResourceSettings};
+use crate::declarations::{Data, Proof, Runs, Safeguards, SecretRule, Serving, StopCase, StopProof};
+use crate::leftover::{LEFTOVER, LEFTOVER_PROPERTY, Leftover, LeftoverRule, ResourceSettings};
 use model::property::Range;
 use model::property::row::{dword, text};
 use model::release::{TERMINATE_TIMEOUT, TERMINATE_TIMEOUT_MS};
@@ -16,8 +17,26 @@ pub const TYPE: BuiltInType = BuiltInType {
     )
     .unit("ms")],
     can_be_copied: true,
-..BuiltInType::new("Generic Script", "generic-script", LeftoverRule::Depends(leftover))
+..BuiltInType::new("Generic Script", "generic-script", SAFEGUARDS)
 };
+
+const SAFEGUARDS: Safeguards = Safeguards {
+    stop_proof: StopProof { runs: Runs::Anywhere, leftover: LeftoverRule::Depends(leftover), cases: STOP_CASES },
+    data: Data::Unknown("the script or agent decides"),
+    secrets: SecretRule::none("it has only the properties that you add"),
+    serving: Serving::OwnCheck,
+};
+
+/// OCF agents have the same.
+pub(crate) const STOP_CASES: &[StopCase] = &[
+    StopCase::usually("what another daemon runs for it", Proof::TerminateOrTimer),
+    StopCase { example: &[(LEFTOVER, "none")], remains: "nothing", proof: Proof::Processes },
+    StopCase {
+        example: &[(LEFTOVER, "exclusive")],
+        remains: "a mount, a disk, an address",
+        proof: Proof::TerminateOrOff,
+    },
+];
 
 fn leftover(resource: &ResourceSettings<'_>) -> Leftover {
     resource.declared().unwrap_or(Leftover::Service)

@@ -2,6 +2,7 @@
 
 use crate::NameError;
 use crate::built_in::BuiltInType;
+use crate::declarations::{Data, Proof, Runs, Safeguards, SecretRule, Serving, StopCase, StopProof};
 use crate::leftover::{LEFTOVER, Leftover, LeftoverRule, ResourceSettings};
 use model::property::Range;
 use model::property::row::{SWITCH, dword, text};
@@ -24,7 +25,30 @@ pub const TYPE: BuiltInType = BuiltInType {
         .unit("ms"),
     ],
     can_be_copied: true,
-    ..BuiltInType::new(GENERIC_SERVICE, "generic-service", LeftoverRule::Depends(leftover))
+    ..BuiltInType::new(GENERIC_SERVICE, "generic-service", SAFEGUARDS)
+};
+
+const SAFEGUARDS: Safeguards = Safeguards {
+    stop_proof: StopProof {
+        runs: Runs::Anywhere,
+        leftover: LeftoverRule::Depends(leftover),
+        cases: &[
+            StopCase::usually("nothing, unless the unit has `Type=oneshot`", Proof::ControlGroup),
+            StopCase {
+                example: &[(LEFTOVER, "service")],
+                remains: "what `ExecStart=` has set up",
+                proof: Proof::TerminateOrTimer,
+            },
+            StopCase {
+                example: &[(LEFTOVER, "exclusive")],
+                remains: "a mount, a disk, an address",
+                proof: Proof::TerminateOrOff,
+            },
+        ],
+    },
+    data: Data::Unknown("the unit decides"),
+    secrets: SecretRule::none("the unit has its own"),
+    serving: Serving::None("systemd only tells whether the unit is active"),
 };
 
 fn leftover(resource: &ResourceSettings<'_>) -> Leftover {

@@ -1,6 +1,7 @@
 //! `IP Address` and `IPv6 Address`: an address through which clients reach the group.
 
 use crate::built_in::{BuiltInType, ResourceClass};
+use crate::declarations::{Data, Proof, Runs, Safeguards, SecretRule, Serving, StopCase, StopProof};
 use crate::leftover::{Leftover, LeftoverRule};
 use model::property::Range::{Any, Within, WithinOr};
 use model::property::row::{SWITCH, dword, file_time, text};
@@ -30,7 +31,7 @@ pub const IPV4_TYPE: BuiltInType = BuiltInType {
     subclass: SUBCLASS,
     reconfigurable: &[PROBE_PORT, PROBE_THRESHOLD],
     controls: &[RENEW_LEASE],
-    ..BuiltInType::new("IP Address", "ip-address", LeftoverRule::Always(Leftover::Nothing))
+    ..BuiltInType::new("IP Address", "ip-address", SAFEGUARDS)
 };
 
 pub const IPV6_TYPE: BuiltInType = BuiltInType {
@@ -41,7 +42,18 @@ pub const IPV6_TYPE: BuiltInType = BuiltInType {
     ],
     class: ResourceClass::Network,
     subclass: SUBCLASS,
-    ..BuiltInType::new("IPv6 Address", "ipv6-address", LeftoverRule::Always(Leftover::Nothing))
+    ..BuiltInType::new("IPv6 Address", "ipv6-address", SAFEGUARDS)
+};
+
+const SAFEGUARDS: Safeguards = Safeguards {
+    stop_proof: StopProof {
+        runs: Runs::BelowHost,
+        leftover: LeftoverRule::Always(Leftover::Nothing),
+        cases: &[StopCase::usually("the address on the interface", Proof::Gate)],
+    },
+    data: Data::None("its properties are all that it has"),
+    secrets: SecretRule::none("an address is public"),
+    serving: Serving::BuiltIn("the address is on its interface"),
 };
 
 /// The types whose resources are addresses in a cluster network.

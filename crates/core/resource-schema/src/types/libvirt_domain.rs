@@ -2,6 +2,7 @@
 
 use super::virtual_machine::{HEALTH_CHECK_GRACE, TERMINATE_DELAY};
 use crate::built_in::BuiltInType;
+use crate::declarations::{Data, Proof, Runs, Safeguards, SecretPlace, SecretRule, Serving, StopCase, StopProof};
 use crate::health_properties::{HEALTH_CHECK, HEALTH_CHECK_TIMEOUT};
 use crate::leftover::{Leftover, LeftoverRule};
 use crate::storage_in_use::STORAGE_IN_USE;
@@ -26,8 +27,21 @@ pub const TYPE: BuiltInType = BuiltInType {
     ],
     optional: &[HEALTH_CHECK_GRACE],
     migrates: true,
-    // Its processes are in a cgroup that the resource host kills, and its disks are resources that fence by themselves.
-    ..BuiltInType::new(LIBVIRT_DOMAIN, "libvirt-domain", LeftoverRule::Always(Leftover::Nothing))
+    ..BuiltInType::new(LIBVIRT_DOMAIN, "libvirt-domain", SAFEGUARDS)
+};
+
+const SAFEGUARDS: Safeguards = Safeguards {
+    stop_proof: StopProof {
+        runs: Runs::Anywhere,
+        leftover: LeftoverRule::Always(Leftover::Nothing),
+        cases: &[StopCase::usually("nothing: its disks are resources that fence by themselves", Proof::ControlGroup)],
+    },
+    data: Data::DomainImages(DOMAIN_XML),
+    secrets: SecretRule {
+        place: SecretPlace::None("the definition can refer to a secret for the password of a console"),
+        command_lines: &["HealthCheck", "TpmState"],
+    },
+    serving: Serving::HealthCheck,
 };
 
 /// The name of the type.

@@ -1,6 +1,7 @@
 //! `Network Name`: a name by which clients find the group.
 
 use crate::built_in::{BuiltInType, ResourceClass};
+use crate::declarations::{Data, Proof, Runs, Safeguards, SecretRule, Serving, StopCase, StopProof};
 use crate::leftover::{Leftover, LeftoverRule};
 use model::property::Range::{Any, Within, WithinOr};
 use model::property::row::{ALL_BITS, SWITCH, binary, dword, file_time, list, text};
@@ -48,7 +49,18 @@ pub const TYPE: BuiltInType = BuiltInType {
     required_class: Some(ResourceClass::Network),
     reconfigurable: &[ALIASES, TTL, REVERSE, ALL_ADDRESSES],
     controls: &[REGISTER_DNS_RECORDS],
-    ..BuiltInType::new(NETWORK_NAME, "network-name", LeftoverRule::Always(Leftover::Nothing))
+    ..BuiltInType::new(NETWORK_NAME, "network-name", SAFEGUARDS)
+};
+
+const SAFEGUARDS: Safeguards = Safeguards {
+    stop_proof: StopProof {
+        runs: Runs::Nothing,
+        leftover: LeftoverRule::Always(Leftover::Nothing),
+        cases: &[StopCase::usually("the DNS record", Proof::None("the next owner replaces the record"))],
+    },
+    data: Data::None("its properties are all that it has"),
+    secrets: SecretRule::none("the key for DNS updates is no property of it"),
+    serving: Serving::None("clients use its addresses; StatusDNS has the result of the last registration"),
 };
 
 /// The name of the type.

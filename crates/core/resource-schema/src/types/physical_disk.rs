@@ -1,6 +1,7 @@
 //! `Physical Disk`: a disk that is attached to several nodes and owned by one at a time, with the file systems on it.
 
 use crate::built_in::{BuiltInType, CAN_BE_QUORUM, ResourceClass};
+use crate::declarations::{Data, Proof, Runs, Safeguards, SecretPlace, SecretRule, Serving, StopCase, StopProof};
 use crate::leftover::{Leftover, LeftoverRule, ResourceSettings};
 use crate::mount_properties::{MOUNT_OPTIONS, RUN_CHECK};
 use crate::storage_in_use::STORAGE_IN_USE;
@@ -37,7 +38,28 @@ pub const TYPE: BuiltInType = BuiltInType {
     subclass: SUBCLASS,
     is_alive_poll_interval_ms: 10_000,
     controls: &[SET_BACKUP_MODE, CHECK_DISK, disk_controls::GROW],
-    ..BuiltInType::new(PHYSICAL_DISK, "physical-disk", LeftoverRule::Depends(leftover))
+    ..BuiltInType::new(PHYSICAL_DISK, "physical-disk", SAFEGUARDS)
+};
+
+const SAFEGUARDS: Safeguards = Safeguards {
+    stop_proof: StopProof {
+        runs: Runs::BelowHost,
+        leftover: LeftoverRule::Depends(leftover),
+        cases: &[
+            StopCase::usually("the mount, and data in the kernel's cache", Proof::Reservation),
+            StopCase {
+                example: &[(USE_RESERVATIONS, "0")],
+                remains: "the mount, and data in the kernel's cache",
+                proof: Proof::TerminateOrOff,
+            },
+        ],
+    },
+    data: Data::SharedDisk(DISK_ID),
+    secrets: SecretRule {
+        place: SecretPlace::Properties(&[LUKS_PASSPHRASE]),
+        command_lines: &["AdditionalDisks", "DiskId", "LogicalVolumes", "MountPoints", "MountOptions"],
+    },
+    serving: Serving::BuiltIn("the disk answers, and is mounted"),
 };
 
 /// The name of the type.

@@ -1,6 +1,7 @@
 //! `PostgreSQL Replica`: one server of a database with streaming replication. It runs as copies.
 
 use crate::built_in::BuiltInType;
+use crate::declarations::{Data, Runs, Safeguards, SecretPlace, SecretRule, Serving, StopCase, StopProof};
 use crate::leftover::{Leftover, LeftoverRule};
 use model::property::Range::Within;
 use model::property::row::{dword, list, text};
@@ -40,7 +41,21 @@ pub const TYPE: BuiltInType = BuiltInType {
     ],
     reconfigurable: &[CLIENT_AUTHENTICATION, MINIMUM_STANDBYS, REPLAY_LAG_MAX, SETTINGS, SYNCHRONOUS_STANDBYS],
     can_be_copied: true,
-    ..BuiltInType::new("PostgreSQL Replica", "postgresql-replica", LeftoverRule::Always(Leftover::Nothing))
+    ..BuiltInType::new("PostgreSQL Replica", "postgresql-replica", SAFEGUARDS)
+};
+
+const SAFEGUARDS: Safeguards = Safeguards {
+    stop_proof: StopProof {
+        runs: Runs::BelowHost,
+        leftover: LeftoverRule::Always(Leftover::Nothing),
+        cases: &[StopCase::PROCESSES],
+    },
+    data: Data::Directory(DATA_DIRECTORY),
+    secrets: SecretRule {
+        place: SecretPlace::Properties(&[REPLICATION_PASSWORD, SUPERUSER_PASSWORD]),
+        command_lines: &[],
+    },
+    serving: Serving::BuiltIn("the server answers its supervisor; no commit is tried"),
 };
 
 pub const BIN_DIRECTORY: &str = "BinDirectory";

@@ -2,6 +2,7 @@
 
 use crate::NameError;
 use crate::built_in::BuiltInType;
+use crate::declarations::{Data, Proof, Runs, Safeguards, SecretPlace, SecretRule, Serving, StopCase, StopProof};
 use crate::leftover::{Leftover, LeftoverRule};
 use model::property::row::text;
 
@@ -14,7 +15,18 @@ pub const TYPE: BuiltInType = BuiltInType {
             "the program's options as NAME=VALUE, one per line; `quorate node power-agent` stores them encrypted",
         ),
     ],
-    ..BuiltInType::new(POWER_AGENT, "power-agent", LeftoverRule::Always(Leftover::Nothing))
+    ..BuiltInType::new(POWER_AGENT, "power-agent", SAFEGUARDS)
+};
+
+const SAFEGUARDS: Safeguards = Safeguards {
+    stop_proof: StopProof {
+        runs: Runs::Nothing,
+        leftover: LeftoverRule::Always(Leftover::Nothing),
+        cases: &[StopCase::usually("nothing", Proof::None("it runs nothing"))],
+    },
+    data: Data::None("its properties are all that it has"),
+    secrets: SecretRule { place: SecretPlace::Encrypted(&["Options"]), command_lines: &[] },
+    serving: Serving::None("it has no clients"),
 };
 
 pub const POWER_AGENT: &str = "Power Agent";

@@ -3,6 +3,7 @@
 //! No resource host runs them. The state machine derives their states from that of the copy on their owner.
 
 use crate::built_in::BuiltInType;
+use crate::declarations::{Data, Proof, Runs, Safeguards, SecretRule, Serving, StopCase, StopProof};
 use crate::leftover::{Leftover, LeftoverRule};
 use model::property::Property;
 use model::property::row::{qword, text};
@@ -18,5 +19,16 @@ pub const REPLICA_LAG: Property =
         .read_only();
 
 const fn role(name: &'static str, implementation: &'static str) -> BuiltInType {
-    BuiltInType { ..BuiltInType::new(name, implementation, LeftoverRule::Always(Leftover::Nothing)) }
+    BuiltInType::new(name, implementation, SAFEGUARDS)
 }
+
+const SAFEGUARDS: Safeguards = Safeguards {
+    stop_proof: StopProof {
+        runs: Runs::Anywhere,
+        leftover: LeftoverRule::Always(Leftover::Nothing),
+        cases: &[StopCase::usually("whatever its copy leaves", Proof::None("the proof of that copy counts"))],
+    },
+    data: Data::None("its copy has the data"),
+    secrets: SecretRule::none("it has no properties"),
+    serving: Serving::None("its state follows that of its copy"),
+};

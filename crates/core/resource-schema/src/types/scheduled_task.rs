@@ -4,6 +4,7 @@ use super::generic_application::{
     CPU_LIMIT, ENVIRONMENT, GROUP, LIMITS, MEMORY_LIMIT, SHELL, STOP_SIGNAL, TERMINATE_DELAY, TERMINATE_DELAY_MS, USER,
 };
 use crate::built_in::BuiltInType;
+use crate::declarations::{Data, Runs, Safeguards, SecretPlace, SecretRule, Serving, StopCase, StopProof};
 use crate::leftover::{Leftover, LeftoverRule};
 use model::property::Range;
 use model::property::row::{dword, list, text};
@@ -35,7 +36,18 @@ pub const TYPE: BuiltInType = BuiltInType {
     ],
     controls: &[crate::control_codes::RUN_TASK],
     can_be_copied: true,
-    ..BuiltInType::new("Scheduled Task", "scheduled-task", LeftoverRule::Always(Leftover::Nothing))
+    ..BuiltInType::new("Scheduled Task", "scheduled-task", SAFEGUARDS)
+};
+
+const SAFEGUARDS: Safeguards = Safeguards {
+    stop_proof: StopProof {
+        runs: Runs::BelowHost,
+        leftover: LeftoverRule::Always(Leftover::Nothing),
+        cases: &[StopCase::PROCESSES],
+    },
+    data: Data::Unknown("the program decides"),
+    secrets: SecretRule { place: SecretPlace::Environment, command_lines: &["CommandLine"] },
+    serving: Serving::None("it has no clients; LastResults has the result of each run"),
 };
 
 pub const SCHEDULE: &str = "Schedule";

@@ -2,6 +2,7 @@
 
 use super::physical_disk::USE_RESERVATIONS;
 use crate::built_in::BuiltInType;
+use crate::declarations::{Data, Proof, Runs, Safeguards, SecretPlace, SecretRule, Serving, StopCase, StopProof};
 use crate::health_properties::{HEALTH_CHECK, HEALTH_CHECK_TIMEOUT, STARTUP_TIME};
 use crate::leftover::{Leftover, LeftoverRule, ResourceSettings};
 use crate::storage_in_use::STORAGE_IN_USE;
@@ -43,7 +44,29 @@ pub const TYPE: BuiltInType = BuiltInType {
         ),
     ],
     migrates: true,
-    ..BuiltInType::new(VIRTUAL_MACHINE, "virtual-machine", LeftoverRule::Depends(leftover))
+    ..BuiltInType::new(VIRTUAL_MACHINE, "virtual-machine", SAFEGUARDS)
+};
+
+const SAFEGUARDS: Safeguards = Safeguards {
+    stop_proof: StopProof {
+        runs: Runs::BelowHost,
+        leftover: LeftoverRule::Depends(leftover),
+        cases: &[
+            StopCase::usually("nothing: QEMU leaves no data in the kernel's cache", Proof::Processes),
+            StopCase { example: &[(IMAGE, "/dev/...")], remains: "writes in flight", proof: Proof::Reservation },
+            StopCase {
+                example: &[(IMAGE, "/dev/..."), (USE_RESERVATIONS, "0")],
+                remains: "writes in flight",
+                proof: Proof::TerminateOrOff,
+            },
+        ],
+    },
+    data: Data::Image(IMAGE),
+    secrets: SecretRule {
+        place: SecretPlace::None("the guest has its own"),
+        command_lines: &["HealthCheck", "Image", "Options"],
+    },
+    serving: Serving::HealthCheck,
 };
 
 /// The name of the type.

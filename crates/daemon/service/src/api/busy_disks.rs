@@ -12,7 +12,6 @@ use model::flags::{MoveFlags, OfflineGroupFlags, OfflineResourceFlags};
 use model::level::COMPATIBILITY_CHECK;
 use model::{NodeId, Refusal, ResourceId, ResourceState, Win32Code, shell_word};
 use proto::client::{ControlResourceRequest, Finding, Severity};
-use resource_schema::{DRBD, PHYSICAL_DISK};
 use std::time::Duration;
 use tokio::time::timeout;
 
@@ -55,7 +54,7 @@ pub(super) fn affected_by(state: &State, command: &Command) -> Vec<(ResourceId, 
 
 fn owner_if_mounted(state: &State, id: ResourceId) -> Option<(ResourceId, NodeId)> {
     let config = &state.config().resources[&id];
-    let is_disk = [PHYSICAL_DISK, DRBD].contains(&config.type_name.as_str()) && !state.is_shared_volume(id);
+    let is_disk = resource_schema::data(&config.type_name).is_disk() && !state.is_shared_volume(id);
     let is_online = is_disk && state.resource_runtime(id)?.state == ResourceState::Online;
     let group = state.group_runtime(config.group)?;
     (is_online && group.moving.is_none()).then_some((id, group.owner))

@@ -97,8 +97,8 @@ impl EventLoop {
             "the cluster does not know it; it was evicted, or not added yet"
         } else if self.node.is_isolated() {
             "it is isolated, and rejoins when its heartbeats reach the leader"
-        } else if state.is_kept_out_by_quarantine(me) {
-            "it is quarantined, because its service failed repeatedly; quorate node clear-quarantine ends the quarantine"
+        } else if state.needs_migration() {
+            "the stored data has yet to be raised to its functional level"
         } else if state.active_incarnation(me).is_some() {
             "the cluster still counts its previous incarnation as a member"
         } else if state.node_runtime(me).is_some_and(|node| !node.unterminated.is_empty()) {

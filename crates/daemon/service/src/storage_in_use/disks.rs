@@ -6,11 +6,11 @@ use crate::cluster_disks;
 use block_device::{ActiveVolume, Machine, Mount, Stack};
 use cluster_state::State;
 use model::{Attempt, ResourceId, ResourceState};
+use resource_schema::declarations::Data;
 use resource_schema::storage_in_use::{
     DISK, SETTING, STORAGE_IN_USE, VOLUME, VOLUME_NAME, is_for, named_volume, values,
 };
-use resource_schema::types::virtual_machine::IMAGE;
-use resource_schema::{DISK_ID, MOUNT_POINTS, PHYSICAL_DISK, VIRTUAL_MACHINE};
+use resource_schema::{DISK_ID, MOUNT_POINTS};
 use std::collections::BTreeMap;
 use std::path::Path;
 use std::time::Duration;
@@ -34,7 +34,7 @@ pub(super) async fn watch(api: &ClientApi) {
         let (published, own_api, started) = (latest.get(), api.clone(), std::time::Instant::now());
         let inspect = move || {
             let (state, (owned, observed)) = (&published.state, &mut known);
-            owned.update(&own_api, state, &[PHYSICAL_DISK, VIRTUAL_MACHINE]);
+            owned.update(&own_api, state, |data| data.recorded_device().is_some());
             observed.retain(|key, _| owned.resources.contains(key));
             let record = |key: &_| Some((*key, record(state, &own_api.settings.state_dir, *key, observed)?));
             (Vec::from_iter(owned.resources.iter().filter_map(record)), known)
@@ -61,8 +61,8 @@ fn record(
 ) -> Option<Vec<String>> {
     let machine = Machine::default();
     let runtime = state.resource_runtime(id).filter(|it| it.state == ResourceState::Online)?;
-    if state.config().resources[&id].type_name == VIRTUAL_MACHINE {
-        let typed = state.private_sz(id, IMAGE).filter(|it| !is_for(state.storage_in_use(id), it))?;
+    if let Data::Image(image) = resource_schema::data(&state.config().resources[&id].type_name) {
+        let typed = state.private_sz(id, image).filter(|it| !is_for(state.storage_in_use(id), it))?;
         let stable = machine.stable_path(typed.trim()).filter(|it| it != typed.trim());
         return Some(
             stable.map_or_else(Vec::new, |it| vec![format!("{SETTING}={}", typed.trim()), format!("{DISK}={it}")]),

@@ -8,8 +8,9 @@ use libvirt::status::{self, PendingOpen, Status};
 use libvirt::{ChildProcesses, Definition, ImageRecord, Partition, replaced_images, snapshots};
 use model::{Attempt, ResourceId, ResourceState, Value, shell_word};
 use resource_schema::Start;
+use resource_schema::declarations::Data;
 use resource_schema::storage_in_use::{STALE, STORAGE_IN_USE};
-use resource_schema::types::libvirt_domain::{DOMAIN_XML, LIBVIRT_DOMAIN, SNAPSHOTS};
+use resource_schema::types::libvirt_domain::{DOMAIN_XML, SNAPSHOTS};
 use std::collections::BTreeMap;
 use std::collections::btree_map::Entry;
 use std::io::ErrorKind;
@@ -45,7 +46,7 @@ pub(super) async fn watch(api: &ClientApi) {
     let (mut waiting, mut interval) = (Vec::<(String, PendingOpen)>::new(), POLL_INTERVAL);
     loop {
         let published = latest.get();
-        owned.update(api, &published.state, &[LIBVIRT_DOMAIN]);
+        owned.update(api, &published.state, Data::has_recorded_images);
         domains.retain(|key, _| owned.resources.contains(key));
         for key in &owned.resources {
             if let Entry::Vacant(entry) = domains.entry(*key)
@@ -157,7 +158,7 @@ async fn mark_replaced_images(
 
 /// Gives a domain the images that it has last used. Returns why it must not start, if those are not known.
 pub(crate) fn use_current_images(start: &mut Start) -> Option<String> {
-    if start.type_name != LIBVIRT_DOMAIN {
+    if !resource_schema::data(&start.type_name).has_recorded_images() {
         return None;
     }
     let (record, is_stale) = parse_record(start.list(STORAGE_IN_USE.name));

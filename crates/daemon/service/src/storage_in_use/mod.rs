@@ -10,6 +10,7 @@ use cluster_state::State;
 use cluster_state::command::{Description, MemberCommand};
 use cluster_state::config::Config;
 use model::{Attempt, ResourceId, ResourceState, Value};
+use resource_schema::declarations::Data;
 use resource_schema::storage_in_use::{KEEP_STATUS, STORAGE_IN_USE};
 use std::time::Duration;
 
@@ -32,12 +33,15 @@ struct Owned {
 }
 
 impl Owned {
-    fn update(&mut self, api: &ClientApi, state: &State, types: &[&str]) {
+    fn update(&mut self, api: &ClientApi, state: &State, is_wanted: fn(Data) -> bool) {
         let configured = &state.config().resources;
         if !self.scanned.as_ref().is_some_and(|it| it.resources.ptr_eq(configured)) {
             self.scanned = Some(state.config().clone());
-            self.candidates =
-                configured.values().filter(|it| types.contains(&it.type_name.as_str())).map(|it| it.id).collect();
+            self.candidates = configured
+                .values()
+                .filter(|it| is_wanted(resource_schema::data(&it.type_name)))
+                .map(|it| it.id)
+                .collect();
         }
         self.resources.clear();
         if api.is_member(state) {

@@ -4,9 +4,9 @@ use super::Vault;
 use api::record::{SECRET_VALUE, SECRETS};
 use cluster_state::State;
 use model::hive::join;
-use model::secret::{expand, is_password, password_variable, reference};
+use model::secret::{expand, password_variable, reference};
 use model::{Refusal, Value, Win32Code};
-use resource_schema::{Start, is_command_line};
+use resource_schema::{Start, is_command_line, is_password};
 
 /// A shorter value of a property such as TokenCount would mask every occurrence of a digit or a word.
 const GUESSED_PASSWORD_BYTES_MIN: usize = 6;
@@ -18,7 +18,7 @@ impl Vault {
         let secrets = &mut start.secrets;
         for (property, value) in &mut start.properties {
             for text in value.texts_mut() {
-                let guessed = if is_password(property, text) {
+                let guessed = if is_password(&start.type_name, property, text) {
                     Some(&text[..])
                 } else {
                     password_variable(text).map(|(_, value)| value)

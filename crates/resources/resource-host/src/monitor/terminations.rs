@@ -18,11 +18,10 @@ use crate::process::children::Owner;
 use host_proto::attempts_to_wire;
 use host_proto::host::from_host;
 use model::release::TERMINATE_TIMEOUT_MS;
-use model::{GroupId, ResourceId, Win32Code, fold};
+use model::{GroupId, ResourceId, Win32Code};
 use os::write_queue;
 use resource_schema::Start;
-use resource_schema::ocf::AgentName;
-use resource_schema::types::generic_script;
+use resource_schema::declarations::Serving;
 use resource_types::{Call, Context, Failure, ResourceType};
 use std::cell::RefCell;
 use std::collections::{BTreeMap, BTreeSet};
@@ -139,8 +138,8 @@ impl Terminations {
     ) -> Option<Failure> {
         let is_external = self.is_recorded(start.resource)
             && !processes.has_background_processes()
-            && (fold::equals(&start.type_name, generic_script::TYPE.name)
-                || AgentName::parse(&start.type_name).is_ok());
+            && resource_schema::implementation(&start.type_name)
+                .is_some_and(|it| it.safeguards.serving == Serving::OwnCheck);
         if !is_external {
             return None;
         }

@@ -5,7 +5,7 @@ use host_proto::host::{Checkpoint, Start};
 use proto::log::resource_report::Status;
 use proto::log::{FileImage, ResourceReport};
 use std::fs;
-use std::os::unix::fs::MetadataExt;
+use std::os::unix::fs::{MetadataExt, PermissionsExt, symlink};
 
 /// Builds a resource that copies its checkpointed file to `seen` and runs until it is stopped.
 fn start(node: &Node, attempt: u64, content: &'static str) -> Start {
@@ -51,4 +51,27 @@ async fn resource_fails_if_its_file_cannot_be_restored() {
     let report = host.report(1).await;
     assert!(status(&report) == "failed, gone" && report.message.contains("missing/web.conf"), "{report:?}");
     assert_eq!(node.text("seen"), "");
+}
+
+#[tokio::test(flavor = "current_thread")]
+async fn link_that_others_control_is_neither_saved_nor_written_through() {
+    let node = Node::new();
+    let mut host = Host::start(&node).await;
+    fs::write(node.file("key"), "private").unwrap();
+    fs::create_dir(node.file("open")).unwrap();
+    fs::set_permissions(node.file("open"), fs::Permissions::from_mode(0o777)).unwrap();
+    symlink(node.file("key"), node.file("open/web.conf")).unwrap();
+    let start_with = |attempt, is_own| {
+        let mut start = start(&node, attempt, "port=80\n");
+        start.checkpoints[0].path = node.file("open/web.conf").display().to_string();
+        start.checkpoints[0].is_own = is_own;
+        start
+    };
+    host.send_start(start_with(1, false)).await;
+    let report = host.report(1).await;
+    assert!(status(&report) == "failed, gone" && report.message.contains("is a symbolic link"), "{report:?}");
+    host.bring_online(start_with(2, true)).await;
+    let report = host.report(1).await;
+    assert!(matches!(&report.status, Some(Status::Saved(file)) if file.image.is_none()), "{report:?}");
+    assert_eq!(node.text("key"), "private");
 }

@@ -8,6 +8,7 @@ mod naming;
 mod old_levels;
 mod properties;
 mod resource_types;
+mod safeguards;
 mod service_layers;
 mod size;
 mod test_rules;

@@ -10,7 +10,6 @@ use api::keys::{self, Object};
 use bytes::Bytes;
 use model::{Guid, NodeId, Refused, Value, WallTime, message};
 use resource_schema::storage_in_use::{STALE, STORAGE_IN_USE};
-use resource_schema::types::libvirt_domain::LIBVIRT_DOMAIN;
 
 const RULE: &str = "policies 14";
 
@@ -90,7 +89,12 @@ impl Apply<'_> {
     }
 
     fn mark_image_records_stale(&mut self) {
-        let domains = self.state.config.resources.values().filter(|it| it.type_name == LIBVIRT_DOMAIN);
+        let domains = self
+            .state
+            .config
+            .resources
+            .values()
+            .filter(|it| resource_schema::data(&it.type_name).has_recorded_images());
         for id in Vec::from_iter(domains.map(|it| it.id)) {
             let images = self.state.storage_in_use(id).iter().filter(|item| *item != STALE).cloned();
             let record = Value::MultiSz(images.chain([STALE.to_owned()]).collect());

@@ -9,12 +9,11 @@ use crate::outcome::{Level, Reply};
 use crate::state::State;
 use api::keys::{self, Object};
 use model::{GroupId, Refused, ResourceId, Value, Win32Code, fold, message};
+use resource_schema::types::cloud_witness;
 use resource_schema::{CAN_BE_QUORUM, CLOUD_WITNESS, DISK_ID, PHYSICAL_DISK, SHARE_PATH, WITNESS_DISK};
 
 const RULE: &str = "policies 14";
 const ACCOUNT_NAME: &str = "AccountName";
-/// Properties that can change without changing the identity of the witness.
-const CREDENTIALS: &[&str] = &["PrimaryKey", "PrimaryToken"];
 /// Maximum location number. It is limited because it is part of the voter id.
 const LOCATIONS_MAX: u32 = 32_767;
 
@@ -192,8 +191,9 @@ impl State {
         scope: PropertyScope,
         changes: &[PropertyChange],
     ) -> Result<(), Refused> {
+        // Credentials can change without changing the identity of the witness.
         let is_credential =
-            |change: &PropertyChange| CREDENTIALS.iter().any(|candidate| fold::equals(candidate, &change.name));
+            |change: &PropertyChange| cloud_witness::TYPE.safeguards.secrets.place.includes(&change.name);
         let witness = self.config.cluster.witness.map(|witness| Object::Resource(witness.resource));
         if witness.as_ref() != Some(object) || scope == PropertyScope::Common || changes.iter().all(is_credential) {
             return Ok(());

@@ -3,11 +3,10 @@
 use crate::config::{GroupKind, ResourceConfig};
 use crate::state::State;
 use model::{NodeId, fold};
-use resource_schema::{ADDRESS_TYPES, CLOUD_WITNESS, FILE_SHARE_WITNESS, NETWORK_NAME, POWER_AGENT};
+use resource_schema::ADDRESS_TYPES;
+use resource_schema::declarations::Runs;
 use std::collections::BTreeSet;
 
-/// Types that leave the host nothing to stop.
-const PASSIVE_TYPES: [&str; 4] = [NETWORK_NAME, FILE_SHARE_WITNESS, CLOUD_WITNESS, POWER_AGENT];
 /// The check is linear and runs after every change, so clusters with more groups and resources always wait.
 const OBJECTS_MAX: usize = 1_000;
 
@@ -28,10 +27,9 @@ impl State {
         // No other node takes a copy over, so nothing has to wait until it has stopped.
         for id in self.movable_groups_on(node).into_iter().flat_map(|group| self.resources_of(group)) {
             let type_name = &self.config.resource(*id).type_name;
-            let is_among = |types: &[&str]| types.iter().any(|name| fold::equals(name, type_name));
-            if is_among(&ADDRESS_TYPES) {
+            if ADDRESS_TYPES.iter().any(|name| fold::equals(name, type_name)) {
                 serves_address |= self.resource(*id).may_be_running;
-            } else if !is_among(&PASSIVE_TYPES) {
+            } else if resource_schema::find(type_name).is_none_or(|it| it.safeguards.stop_proof.runs != Runs::Nothing) {
                 return false;
             }
         }

@@ -9,7 +9,7 @@ use crate::state::State;
 use api::keys::Object;
 use model::dependency::Expression;
 use model::{GroupId, ResourceId, Value};
-use resource_schema::{DRBD, MOUNT_POINTS, PHYSICAL_DISK};
+use resource_schema::MOUNT_POINTS;
 use std::collections::{BTreeMap, BTreeSet};
 use std::path::Path;
 
@@ -80,7 +80,7 @@ impl State {
 }
 
 fn is_disk(resource: &ResourceConfig) -> bool {
-    [PHYSICAL_DISK, DRBD].contains(&resource.type_name.as_str())
+    resource_schema::data(&resource.type_name).is_disk()
 }
 
 fn is_below(paths: &[&Path], directories: &[&Path]) -> bool {

@@ -5,7 +5,7 @@ use crate::Verdict::{Approximated, Exact, Refused};
 use crate::pacemaker::cib::Element;
 use crate::pacemaker::cib::pairs::Pairs;
 use crate::pacemaker::context::Context;
-use model::secret::has_sensitive_name;
+use model::secret::{has_sensitive_name, may_be_password};
 use resource_schema::ocf::is_parameter;
 use std::collections::BTreeSet;
 
@@ -56,13 +56,7 @@ pub(super) fn check_value(value: &str) -> Result<(), &'static str> {
 }
 
 fn is_password(name: &str, value: &str) -> bool {
-    let name = name.to_ascii_lowercase();
-    let is_path = value.starts_with('/') && ["file", "path", "script", "dir"].iter().any(|it| name.ends_with(it));
-    // Agents abbreviate more than the cluster's own list expects.
-    let is_sensitive = has_sensitive_name(&name)
-        || ["pass", "pw", "pwd", "cookie", "community", "psk"].iter().any(|it| name.ends_with(it))
-        || ["key", "auth", "credentials"].iter().any(|it| name.ends_with(it)) && !value.starts_with('/');
-    value == EXTERNAL_SECRET || is_sensitive && !is_path && !value.is_empty()
+    value == EXTERNAL_SECRET || may_be_password(name, value)
 }
 
 /// Looks into mount options, connection strings, URLs and command lines.

@@ -6,8 +6,7 @@ use block_device::{DiskOperation, Machine, Stack, holders, mount_users};
 use cluster_state::State;
 use model::{ResourceId, Win32Code};
 use resource_host::{Origin, held_disks, origin_of};
-use resource_schema::types::{generic_application, scheduled_task};
-use resource_schema::{ADDRESS_TYPES, DRBD, NETWORK_NAME, PHYSICAL_DISK, VIRTUAL_MACHINE};
+use resource_schema::declarations::Runs;
 use std::path::{Path, PathBuf};
 use std::time::Duration;
 use tokio::task::spawn_blocking;
@@ -42,9 +41,7 @@ pub(super) async fn users(state: &State, disk: ResourceId) -> Answer {
 
 /// Returns true for a type whose processes are all descendants of the resource host.
 fn runs_below_host(type_name: &str) -> bool {
-    let types =
-        [PHYSICAL_DISK, DRBD, NETWORK_NAME, VIRTUAL_MACHINE, generic_application::TYPE.name, scheduled_task::TYPE.name];
-    types.contains(&type_name) || ADDRESS_TYPES.contains(&type_name)
+    resource_schema::find(type_name).is_some_and(|known| known.safeguards.stop_proof.runs != Runs::Anywhere)
 }
 
 pub(super) fn is_released(state_dir: &Path, input: &[u8]) -> Answer {

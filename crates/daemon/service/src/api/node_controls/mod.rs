@@ -15,7 +15,7 @@ use proto::client::{ControlResourceReply, ControlResourceRequest};
 use resource_schema::control_codes as code;
 use resource_schema::types::libvirt_domain::LIBVIRT_DOMAIN;
 use resource_schema::types::{generic_application, generic_script, ip_address};
-use resource_schema::{CLOUD_WITNESS, DRBD, FILE_SHARE_WITNESS, PHYSICAL_DISK, VIRTUAL_MACHINE};
+use resource_schema::{CLOUD_WITNESS, FILE_SHARE_WITNESS, PHYSICAL_DISK, VIRTUAL_MACHINE};
 
 /// The output of a control code, or why there is none.
 type Answer = Result<Vec<u8>, Win32Code>;
@@ -52,7 +52,7 @@ pub(super) fn handler(state: &State, request: &ControlResourceRequest) -> Option
         }
         return match (resource_schema::find(&state.config().resources[&id].type_name)?.name, request.code) {
             (PHYSICAL_DISK, code) if disks::RESOURCE_CODES.contains(&code) => Some(Handler::Disk(id)),
-            (PHYSICAL_DISK | DRBD, disk_controls::GET_USERS) => Some(Handler::DiskUsers(id)),
+            (name, disk_controls::GET_USERS) if resource_schema::data(name).is_disk() => Some(Handler::DiskUsers(id)),
             (LIBVIRT_DOMAIN, disk_controls::RESET_IMAGES) => Some(Handler::ResetImages(id)),
             (ADDRESS, code::RELEASE_LEASE) => Some(Handler::ReleaseLease(id)),
             _ => None,
