@@ -47,10 +47,16 @@ fn check_seeds(seeds: u64) {
     let counts = run(seeds, CHAOS_MS, &[]);
     // A set of seeds in which nothing happens would prove nothing.
     assert!(counts.faults > 8 * seeds && counts.starts > 10 * seeds, "{counts:?}");
-    assert!(counts.refused_starts > 0, "{counts:?}");
+    assert!(counts.stops > seeds / 2, "{counts:?}");
     assert!(counts.thaws > seeds / 3 && counts.aborts > 0, "{counts:?}");
     assert!(counts.hand_overs > seeds / 4, "{counts:?}");
     assert!(counts.removals > seeds && counts.moves > 2 * seeds && counts.reads > 2 * seeds, "{counts:?}");
+}
+
+#[test]
+fn node_that_has_lost_its_log_refuses_to_start() {
+    let counts = run(20, CHAOS_MS, &[Rare::LostDisks]);
+    assert!(counts.refused_starts > 0, "{counts:?}");
 }
 
 /// Loses one of two networks, and the witness.
