@@ -279,7 +279,10 @@ impl OpenedService {
     ) -> Result<OpenedService, Failure> {
         let lock = log.lock()?;
         let (log, snapshots, stored) = log.load()?;
-        let node = Node::new(context.node_config(log.is_pristine()), stored)?;
+        let mut node = Node::new(context.node_config(log.is_pristine()), stored)?;
+        if resource_host::configured_watchdog().is_some() {
+            node.enable_local_watchdog();
+        }
         Ok(OpenedService { context, listeners, log, snapshots, node, locked_at, lock, host })
     }
 }
@@ -306,9 +309,6 @@ fn start(
     let logs = ResourceLogs::start(&context.settings.state_dir, router.latest.clone());
     let settings = context.host_settings(logs.clone(), router.controls.clone(), descriptions);
     let host = start_host(host, settings, &peers, &heartbeats, events.clone(), runtime)?;
-    if resource_host::configured_watchdog().is_some() {
-        node.enable_local_watchdog();
-    }
     let vault = Vault::new(context.me.node, context.instance, secret.clone(), router.clone());
     let witnesses = WitnessStores::new(vault.clone(), runtime.handle().clone());
     let api = ClientApi {
