@@ -242,7 +242,7 @@ impl Node {
         let is_draining = stop.finishing_since.is_none();
         let is_fatal = |cause: &EndCause| match cause {
             EndCause::LogLost(_) => true,
-            _ => is_draining && self.state.check_runnable(self.versions).is_err(),
+            _ => is_draining && self.state.check_readable(self.versions).is_err(),
         };
         if effects.ended.take_if(|cause| !is_fatal(cause)).is_some() && is_draining {
             self.stop.effects.exit = Some(stop.cause);

@@ -12,7 +12,6 @@ use crate::{
     tcp_options,
 };
 use hyper_util::rt::TokioIo;
-use model::PublicKey;
 use model::{NodeId, PublicKey, VOTERS_MAX, VoterId};
 use peer_proto::peer::peer_client::PeerClient;
 use peer_proto::peer::{Introduced, Introductions};

@@ -4,7 +4,7 @@
 //! applied as one transaction. If another change was made in the meantime, the transaction is refused and the target is
 //! recomputed.
 
-use super::{Session, new_id};
+use super::Session;
 use crate::args::configuration::{Apply, ChangeSelector, Diff, Export, History, Revert};
 use crate::exit_status::{Exit, Failure};
 use crate::input::text_file;
@@ -418,4 +418,8 @@ async fn check_transaction(
         plan.unpruned,
     );
     Ok(Outcome::new(view, |view, _| render::configuration_page(view)))
+}
+
+fn new_id() -> model::Guid {
+    model::Guid(uuid::Uuid::new_v4().into_bytes())
 }

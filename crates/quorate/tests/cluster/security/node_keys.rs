@@ -54,11 +54,8 @@ async fn peer_without_node_key_is_rejected() {
 
     // Over TLS, with the wrong key.
     let nodes = [(VoterId { node: NodeId(1), storage: 1 }, None)].into();
-    let trust = Arc::new(Trust::new(
-        Credentials::new(&[9; 32], "n2"),
-        [0; 32],
-        Keyring { nodes, encrypted: true, ..Keyring::default() },
-    ));
+    let trust =
+        Arc::new(Trust::new(Credentials::new(&[9; 32], "n2"), [0; 32], Keyring { nodes, ..Keyring::default() }));
     let peers = [(NodeId(1), vec![address])].into();
     let (links, mut events) = Links::new(LinksConfig { me: two, cluster_instance, peers, trust });
     let event = tokio::time::timeout(DEADLINE, events.recv()).await.expect("it is told");

@@ -26,8 +26,7 @@ fn leftover(known: &BuiltInType, settings: &[(&str, &str)]) -> Leftover {
     let values = Vec::from_iter(settings.iter().map(|(name, text)| (*name, value(text))));
     let property = |name: &str| values.iter().find(|(set, _)| *set == name).map(|(_, value)| value);
     let type_name = if is_agent(known) { "ocf:mine:keeper" } else { known.name };
-    let level = model::level::SUPPORTED_VERSIONS.highest.level.into();
-    ResourceSettings { type_name, level, property: &property }.leftover()
+    ResourceSettings { type_name, property: &property }.leftover()
 }
 
 #[test]

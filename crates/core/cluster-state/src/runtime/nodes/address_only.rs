@@ -29,7 +29,7 @@ impl State {
             let type_name = &self.config.resource(*id).type_name;
             if ADDRESS_TYPES.iter().any(|name| fold::equals(name, type_name)) {
                 serves_address |= self.resource(*id).may_be_running;
-            } else if resource_schema::find(type_name).is_none_or(|it| it.safeguards.stop_proof.runs != Runs::Nothing) {
+            } else if !self.config.resource(*id).is_passive() {
                 return false;
             }
         }
@@ -46,6 +46,6 @@ impl ResourceConfig {
 
     /// Returns whether the resource serves no clients by itself.
     pub(crate) fn is_passive(&self) -> bool {
-        PASSIVE_TYPES.iter().any(|name| fold::equals(name, &self.type_name))
+        resource_schema::find(&self.type_name).is_some_and(|it| it.safeguards.stop_proof.runs == Runs::Nothing)
     }
 }

@@ -102,7 +102,7 @@ fn evaluate_single(published: &PublishedState, query: Query, local: &LocalInfo<'
             lists::wrap_resource_types(vec![views::resource_type(state, &kind)])
         }
         Query::AffinityRule(named) => {
-            lists::wrap_affinity_rules(vec![placement::affinity_rule(state, &state.resolve_rule(&named.name)?)])
+            lists::wrap_affinity_rules(vec![placement::affinity_rule(state, &*state.resolve_rule(&named.name)?)])
         }
         Query::FaultDomains(_) => fault_domains(placement::fault_domains(state)),
         Query::FaultDomain(named) => fault_domains(vec![placement::fault_domain(state, &named.name)?]),
