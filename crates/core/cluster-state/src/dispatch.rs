@@ -4,8 +4,8 @@ use crate::admin::cluster::node_address::changes_address;
 use crate::apply::Apply;
 use crate::command::{GroupCommand, MemberCommand, NodeCommand, ResourceCommand};
 use crate::outcome::Reply;
+use crate::policy::StartOptions;
 use crate::runtime::MigrationStage;
-use crate::runtime::StartOptions;
 use model::ObjectKind;
 use model::Refused;
 

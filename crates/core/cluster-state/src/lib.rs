@@ -10,12 +10,12 @@
 //! imported as a [`StateImage`].
 //!
 //! Start reading at [`command`] (the input), [`outcome`] (the output), then [`apply`]. A command is handled by `admin`
-//! (requests that change the configuration) or by `runtime` (requests and reports that change what runs). Then
-//! `runtime::reconcile` drives each affected group towards its desired state.
+//! (requests that change the configuration) or by `policy` (requests and reports that change what runs). Then
+//! `policy::reconcile` drives each affected group towards its desired state.
 //!
 //! `migration` raises the data of earlier releases, and `old_logs` applies their entries as they did.
 //!
-//! Read-only modules that make no decisions: [`view`] (queries), [`plan`] (dry runs) and [`runtime::explain`]
+//! Read-only modules that make no decisions: [`view`] (queries), [`plan`] (dry runs) and [`explain`]
 //! (explanations).
 
 pub mod apply;
@@ -23,9 +23,11 @@ pub mod command;
 pub mod committed_batch;
 pub mod config;
 pub mod dedup;
+pub mod explain;
 pub mod history;
 pub mod outcome;
 pub mod plan;
+pub mod policy;
 pub mod runtime;
 pub mod snapshot;
 pub mod state;
@@ -47,7 +49,7 @@ pub use apply::Apply;
 pub use injected_faults::InjectedFaults;
 #[cfg(feature = "fault-injection")]
 pub use old_logs::{OLD_RULES, switch_off_old_rule};
-pub use runtime::storage::shared_volumes::SharedVolume;
+pub use policy::storage::shared_volumes::SharedVolume;
 pub use snapshot::StateImage;
 pub use state::State;
 pub use view::causes::GroupCauses;

@@ -10,7 +10,8 @@ use crate::history::History;
 #[cfg(feature = "fault-injection")]
 use crate::injected_faults::InjectedFaults;
 use crate::outcome::{Event, Reply};
-use crate::runtime::{Runtime, build_roster};
+use crate::policy::build_roster;
+use crate::runtime::Runtime;
 use crate::state::State;
 use api::history::Change;
 use imbl::{OrdMap, Vector};

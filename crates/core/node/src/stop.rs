@@ -20,7 +20,7 @@ use crate::effects::{Effects, EndCause};
 use crate::host::released_command;
 use crate::node::Node;
 use cluster_state::command::MemberCommand;
-use cluster_state::runtime::cluster::stop_order::SIMULTANEOUS_MS;
+use cluster_state::policy::cluster::stop_order::SIMULTANEOUS_MS;
 use draining::{Drain, DrainStep};
 use model::{BootTime, NodeId, Released};
 use situation::Situation;

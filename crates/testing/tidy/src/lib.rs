@@ -59,3 +59,9 @@ pub fn product_sources() -> Vec<(String, String)> {
         .map(|(name, text)| (name, text.split("#[cfg(test)]\nmod tests {").next().unwrap_or_default().to_owned()))
         .collect()
 }
+
+/// Returns the name after each `crate::` in a line. It is empty for a group, such as `crate::{a, b}`.
+pub fn imports(line: &str) -> impl Iterator<Item = &str> {
+    let code = if line.trim_start().starts_with("//") { "" } else { line };
+    code.split("crate::").skip(1).filter_map(|path| path.split(|c: char| !c.is_alphanumeric() && c != '_').next())
+}

@@ -4,7 +4,7 @@
 use super::properties::PropertyView;
 use crate::admin::network::is_address;
 use crate::config::ResourceConfig;
-use crate::runtime::ReplicaRole;
+use crate::policy::ReplicaRole;
 use crate::state::State;
 use model::property::Property;
 use model::{GroupId, GroupState, NodeId, ResourceId, Subnet, Value};

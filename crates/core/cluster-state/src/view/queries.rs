@@ -3,7 +3,7 @@
 use crate::command::Command;
 use crate::config::GroupConfig;
 use crate::outcome::Reply;
-use crate::runtime::resources::recovery::{count_recent, failover_limit, failover_window_ms};
+use crate::policy::resources::recovery::{count_recent, failover_limit, failover_window_ms};
 use crate::runtime::{GroupRuntime, NodeRuntime, ResourceRuntime};
 use crate::state::State;
 use imbl::Vector;

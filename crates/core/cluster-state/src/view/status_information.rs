@@ -1,7 +1,7 @@
 //! The StatusInformation bits of nodes, groups and resources. They are computed from the state and never stored.
 
-use crate::runtime::groups::waiting::WaitReason;
-use crate::runtime::placement::Unsuitable;
+use crate::policy::groups::waiting::WaitReason;
+use crate::policy::placement::Unsuitable;
 use crate::runtime::{DrainStatus, NodeRuntime};
 use crate::state::State;
 use model::{GroupId, NodeId, ResourceId};

@@ -4,7 +4,7 @@ use super::{Invariant, InvariantError, name_of};
 use crate::fact::{Fact, Scene};
 use cluster_state::State;
 use cluster_state::command::{LogCommand, MemberCommand};
-use cluster_state::runtime::groups::waiting::WaitReason;
+use cluster_state::policy::groups::waiting::WaitReason;
 use model::Incarnation;
 use std::collections::BTreeSet;
 

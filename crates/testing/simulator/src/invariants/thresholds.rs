@@ -8,7 +8,7 @@ use super::{Invariant, InvariantError};
 use crate::fact::{Fact, Scene};
 use cluster_state::State;
 use cluster_state::command::{Command, GroupCommand, LogCommand, MemberCommand, ReportStatus, ResourceCommand};
-use cluster_state::runtime::resources::recovery;
+use cluster_state::policy::resources::recovery;
 use cluster_state::runtime::{MoveCause, Recovery};
 use model::{ClusterTime, GroupId, ResourceId, ResourceState};
 use std::collections::BTreeMap;

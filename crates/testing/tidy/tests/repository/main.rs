@@ -11,4 +11,5 @@ mod resource_types;
 mod safeguards;
 mod service_layers;
 mod size;
+mod state_layers;
 mod test_rules;

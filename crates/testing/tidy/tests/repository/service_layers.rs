@@ -8,12 +8,6 @@ fn layers(lib: &str) -> Vec<&str> {
     list.expect("lib.rs lists the layers").0.split('`').skip(1).step_by(2).collect()
 }
 
-/// Returns the name after each `crate::` in a line. It is empty for a group, such as `crate::{a, b}`.
-fn imports(line: &str) -> impl Iterator<Item = &str> {
-    let code = if line.trim_start().starts_with("//") { "" } else { line };
-    code.split("crate::").skip(1).filter_map(|path| path.split(|c: char| !c.is_alphanumeric() && c != '_').next())
-}
-
 #[test]
 fn modules_import_only_from_lower_layers() {
     let (_, lib) = tidy::read(&tidy::root().join(SOURCES).join("lib.rs"));
@@ -30,7 +24,7 @@ fn modules_import_only_from_lower_layers() {
             continue;
         };
         for (line, number) in text.lines().zip(1..) {
-            for import in imports(line).filter(|import| !layers[..=rank].contains(import)) {
+            for import in tidy::imports(line).filter(|import| !layers[..=rank].contains(import)) {
                 errors.push(format!("{file}:{number}: `crate::{import}` is not a module below `{module}`"));
             }
         }

@@ -4,7 +4,7 @@
 use super::{Record, wire, write_records};
 use api::keys::{self, Object, PathKind};
 use cluster_state::StateImage;
-use cluster_state::runtime::cluster::comparison::{PARTS, part_of};
+use cluster_state::policy::cluster::comparison::{PARTS, part_of};
 use cluster_state::runtime::{Comparison, Digest};
 use model::{GroupId, GroupSetId, Guid, NodeId, ResourceId};
 use prost::Message;

@@ -6,7 +6,7 @@ use crate::command::PropertyScope;
 use crate::next_command::group_command;
 use crate::notifications::{cluster_flag, dword_buffer, group_flag, list_buffer};
 use crate::outcome::Reply;
-use crate::runtime::storage::shared_volumes::is_valid_volume_name;
+use crate::policy::storage::shared_volumes::is_valid_volume_name;
 use crate::state::State;
 use api::keys::{self, Object};
 use model::group_type::SHARED_VOLUME;

@@ -6,7 +6,7 @@ use crate::apply::Apply;
 use crate::next_command::resource_command;
 use crate::notifications::{group_flag, resource_flag, text_buffer};
 use crate::outcome::Reply;
-use crate::runtime::groups::waiting::WaitReason;
+use crate::policy::groups::waiting::WaitReason;
 use crate::state::State;
 use api::keys::{self, Object};
 use model::{GroupId, Refused, ResourceId, Win32Code, message};

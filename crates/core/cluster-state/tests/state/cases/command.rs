@@ -10,7 +10,7 @@ use cluster_state::command::{
     LogCommand, MemberCommand, NetworkCommand, NewNode, NodeCommand, PropertyChange, PropertyScope, Rejoin,
     ReportStatus, ResourceCommand, ResourceTypeCommand, Thawed,
 };
-use cluster_state::runtime::cluster::comparison::{PARTS, part_of};
+use cluster_state::policy::cluster::comparison::{PARTS, part_of};
 use model::ObjectKind;
 use model::property::{self, Property, Syntax};
 use model::{

@@ -4,8 +4,8 @@
 use super::next_command;
 use super::script::run_step;
 use crate::world::World;
+use cluster_state::explain::{Explanation, Statement};
 use cluster_state::outcome::ObjectKind;
-use cluster_state::runtime::explain::{Explanation, Statement};
 use model::WallTime;
 use std::fmt::Write;
 use std::path::Path;

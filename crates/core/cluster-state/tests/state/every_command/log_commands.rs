@@ -4,7 +4,7 @@ use super::cluster::CHECKPOINT;
 use super::generator::{Generator, any_variant};
 use bytes::Bytes;
 use cluster_state::command::*;
-use cluster_state::runtime::cluster::comparison::PARTS;
+use cluster_state::policy::cluster::comparison::PARTS;
 use model::checkpoint::{FileImage, SavedFile};
 use model::level::SUPPORTED_VERSIONS;
 use model::watchdog::{WatchdogStatus, WatchdogTimes};

@@ -13,7 +13,7 @@ use cluster_state::command::{
     Command, DownCause, GroupCommand, LogCommand, MemberCommand, NodeCommand, PropertyChange, PropertyScope,
     ReportStatus, ResourceCommand,
 };
-use cluster_state::runtime::groups::waiting::WaitReason;
+use cluster_state::policy::groups::waiting::WaitReason;
 use cluster_state::runtime::{Hold, Recovery};
 use model::{Attempt, GroupId, NodeId, ReleaseCause, ResourceId, ResourceState, Value};
 use proptest::prelude::*;

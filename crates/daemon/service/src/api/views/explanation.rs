@@ -3,7 +3,7 @@
 use super::super::unsupported_request;
 use crate::system::clock::wall_time;
 use cluster_state::State;
-use cluster_state::runtime::explain::Statement;
+use cluster_state::explain::Statement;
 use model::{ObjectKind, Refusal, WallTime};
 use proto::client as wire;
 

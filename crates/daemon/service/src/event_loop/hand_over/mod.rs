@@ -16,7 +16,7 @@ use crate::host::PausedHost;
 use crate::runtime::event::{Event, HandOverResponder, ProbeError};
 use crate::runtime::signals::StopRequests;
 use bytes::Bytes;
-use cluster_state::runtime::HAND_OVER_MS_MAX;
+use cluster_state::policy::HAND_OVER_MS_MAX;
 use host_proto::handover::v1::{Descriptor, Host, Memory};
 use host_proto::handover::{FORMAT_VERSION, encode_memory};
 use model::{Guid, Incarnation, Refusal, VersionRange, VoterId, Win32Code};

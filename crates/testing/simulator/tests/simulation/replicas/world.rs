@@ -3,7 +3,7 @@
 use super::Canary;
 use super::cluster::{Cluster, REPLICA};
 use super::server::{Data, Row, Server};
-use cluster_state::runtime::ReplicaRole;
+use cluster_state::policy::ReplicaRole;
 use replication::streaming::Position;
 use replication::{Change, Node};
 use std::collections::{BTreeMap, BTreeSet};
