@@ -1,4 +1,4 @@
-//! Routes each command to its handler: `admin` for the configuration, `runtime` for what runs.
+//! Routes each command to its handler: `admin` for the configuration, `policy` for what runs.
 
 use crate::admin::cluster::node_address::changes_address;
 use crate::apply::Apply;
