@@ -14,6 +14,7 @@ pub mod disks;
 mod encryption;
 mod library_hooks;
 mod membership;
+mod move_checks;
 mod move_targets;
 mod name_server;
 mod node_controls;
@@ -278,14 +279,7 @@ impl ClientApi {
             Box::pin(try_witness(&self.witnesses, &self.router, self.me(), resource)).await?;
         }
         let latest = self.router.latest.get();
-        let disks = busy_disks::affected_by(&latest.state, &command);
-        if !disks.is_empty() {
-            Box::pin(busy_disks::check(self, &latest.state, disks)).await?;
-        }
-        move_targets::check_can_restart(&latest.state, &command)?;
-        if move_targets::applies_to(&latest.state, &command) {
-            Box::pin(move_targets::refresh(self, &latest.state)).await;
-        }
+        move_checks::check(self, &latest.state, &command).await?;
         let mut unconfirmed = None;
         if already_online::applies_to(self, &latest, &command) {
             unconfirmed = Box::pin(already_online::find(self, &command)).await?;

@@ -1,7 +1,7 @@
 //! Dry runs: predicts the effects of commands and node losses.
 
 use super::agent_parameters::check_agent_parameters;
-use super::{decode_command, unsupported_request, views};
+use super::{decode_command, move_checks, unsupported_request, views};
 use crate::api_handle::ClientApi;
 use crate::planner::failure_detection_ms;
 use crate::runtime::display::node_name;
@@ -23,14 +23,10 @@ impl ClientApi {
         if let Some(Supposed::Command(last)) = request.supposed.last().and_then(|it| it.supposed.as_ref()) {
             let latest = self.router.latest.get();
             let command = decode_command(Some(last.clone()))?;
-            // After further steps, the disks would be elsewhere.
             if is_plan(request) && request.supposed.len() == 1 {
-                let disks = super::busy_disks::affected_by(&latest.state, &command);
-                Box::pin(super::busy_disks::check(self, &latest.state, disks)).await?;
-                super::move_targets::check_can_restart(&latest.state, &command)?;
-            }
-            if super::move_targets::applies_to(&latest.state, &command) {
-                Box::pin(super::move_targets::refresh(self, &latest.state)).await;
+                move_checks::check(self, &latest.state, &command).await?;
+            } else {
+                move_checks::refresh_targets(self, &latest.state, &command).await;
             }
         }
         let published = self.published(request.consistency).await?;
