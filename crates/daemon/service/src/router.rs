@@ -1,7 +1,7 @@
 //! Lets any node serve any request: forwards commands to the leader, and holds reads until this node has caught up.
 
 use crate::host::controls::HostControls;
-use crate::peers::Forwarder;
+use crate::peers::{Forwarder, new_request_id};
 use crate::runtime::display::node_name;
 use crate::runtime::event::{Event, EventSender};
 use crate::runtime::instruments::COMMIT_LATENCY;
@@ -67,6 +67,14 @@ impl Router {
             }
             tokio::time::sleep(RETRY_INTERVAL).await;
             request.age_ms = asked_ms_ago + started_at.elapsed().as_millis() as u64;
+        }
+    }
+
+    /// Executes a command that tells the cluster what this node has observed. Nobody waits for its answer, so a refusal
+    /// is logged; the caller reports again if the state still lacks it.
+    pub async fn report(&self, command: impl Into<LogCommand>) {
+        if let Err(refusal) = self.execute(new_request_id().into(), command.into()).await {
+            tracing::warn!(reason = %refusal.message, "the cluster has not taken a report of this node");
         }
     }
 

@@ -7,7 +7,6 @@ use super::memory_stream::MemoryStream;
 use super::{
     LiveMigrations, compatibility, connect_qmp, domain, enable_capabilities, migrate_command, send_best_effort,
 };
-use crate::peers::new_request_id;
 use crate::peers::tunnel::FRAME_QUEUE_CAPACITY;
 use bytes::Bytes;
 use cluster_state::State;
@@ -227,7 +226,7 @@ impl LiveMigrations {
     ) {
         let is_due = || self.stage(id, migration).is_some_and(is_due);
         while is_due() {
-            drop(self.api.router.execute(new_request_id().into(), command.clone().into()).await);
+            self.api.router.report(command.clone()).await;
             drop(timeout(RETRY_INTERVAL, self.wait_until(|_| !is_due())).await);
         }
     }

@@ -9,7 +9,6 @@ mod silence;
 
 use crate::api_handle::ClientApi;
 use crate::finding::finding;
-use crate::peers::new_request_id;
 use crate::runtime::display::node_name;
 use crate::system::clock::boot_time;
 use cluster_state::command::{ClusterCommand, Command, MemberCommand};
@@ -113,7 +112,7 @@ async fn report(api: &ClientApi, node: NodeId, result: Result<(), FenceError>) {
         _ => return,
     };
     // If this fails, the next attempt reports again.
-    drop(api.router.execute(new_request_id().into(), Command::Cluster(command).into()).await);
+    api.router.report(Command::Cluster(command)).await;
 }
 
 async fn power_off_and_confirm(

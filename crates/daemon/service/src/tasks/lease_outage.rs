@@ -3,7 +3,6 @@
 //! No node can be removed then either, so the state keeps showing nodes as Up and groups as Online while nothing runs.
 
 use crate::api_handle::ClientApi;
-use crate::peers::new_request_id;
 use crate::runtime::published_state::LEASE_OUTAGE_FAULT;
 use crate::system::clock::boot_time;
 use cluster_state::State;
@@ -33,7 +32,9 @@ pub async fn watch(api: ClientApi) {
         if published.has_lease_outage {
             outage_ms = 0;
             if api.contacts.is_recent(boot_time(), published.state.index()) {
-                execute(&api, ClusterCommand::RemoveHealthFault { id: LEASE_OUTAGE_FAULT.into() }).await;
+                api.router
+                    .report(Command::Cluster(ClusterCommand::RemoveHealthFault { id: LEASE_OUTAGE_FAULT.into() }))
+                    .await;
             }
             continue;
         }
@@ -47,7 +48,7 @@ pub async fn watch(api: ClientApi) {
             let read_ms = boot_time().since_ns(asked_at) / 1_000_000;
             outage_ms += (OUTAGE_INTERVAL.as_millis() as u64 + read_ms).min(READ_MS_MAX);
             if must_report(&api, outage_ms) {
-                execute(&api, ClusterCommand::AddHealthFault(fault())).await;
+                api.router.report(Command::Cluster(ClusterCommand::AddHealthFault(fault()))).await;
             }
         }
     }
@@ -78,9 +79,4 @@ fn fault() -> HealthFault {
         provider: "quorate".into(),
         ..HealthFault::default()
     }
-}
-
-/// A command that fails is repeated after the next interval.
-async fn execute(api: &ClientApi, command: ClusterCommand) {
-    drop(api.router.execute(new_request_id().into(), Command::Cluster(command).into()).await);
 }

@@ -2,7 +2,6 @@
 //! loss would stop a group that has several possible owners.
 
 use crate::api_handle::ClientApi;
-use crate::peers::new_request_id;
 use crate::planner::describe_loss;
 use crate::runtime::display::node_name;
 use cluster_state::State;
@@ -29,7 +28,7 @@ pub async fn watch(api: ClientApi) {
         let losses = api.foresight.losses(state).await;
         for command in changes(faults(state, &losses), &state.health_faults()) {
             // A failure is corrected after the next change.
-            drop(api.router.execute(new_request_id().into(), Command::Cluster(command).into()).await);
+            api.router.report(Command::Cluster(command)).await;
         }
     }
 }

@@ -2,7 +2,6 @@
 //! including at boot and while this daemon is down. An instance running outside the cluster's control is stopped.
 
 use crate::api_handle::ClientApi;
-use crate::peers::new_request_id;
 use cluster_state::State;
 use cluster_state::command::MemberCommand;
 use model::ResourceId;
@@ -101,7 +100,7 @@ async fn stop_if_unmanaged(api: &ClientApi, service: &Service, resource: Resourc
         let (node, incarnation, service) = (api.me(), api.incarnation, service.name().to_owned());
         let report = MemberCommand::RanOutsideCluster { node, incarnation, resource, service };
         // Without a leader the event is missing from the history, but the daemon's log has it.
-        drop(api.router.execute(new_request_id().into(), report.into()).await);
+        api.router.report(report).await;
     }
     Ok(())
 }

@@ -1,7 +1,6 @@
 //! Hourly validation on the leader. Each error becomes a health fault for as long as it lasts.
 
 use crate::api_handle::ClientApi;
-use crate::peers::new_request_id;
 use crate::power_fencing;
 use crate::validate::LEADER_DISK_CHECK;
 use cluster_state::command::{ClusterCommand, Command};
@@ -23,7 +22,7 @@ pub async fn watch(api: ClientApi) {
         let found = api.validate(ValidateRequest::default()).await.findings;
         for command in changes(&found, &published.state.health_faults()) {
             // A failed command is retried in the next hour.
-            drop(api.router.execute(new_request_id().into(), Command::Cluster(command).into()).await);
+            api.router.report(Command::Cluster(command)).await;
         }
     }
 }

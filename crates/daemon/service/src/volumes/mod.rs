@@ -13,7 +13,6 @@ mod relay;
 mod status;
 
 use crate::api_handle::ClientApi;
-use crate::peers::new_request_id;
 use cluster_state::State;
 use cluster_state::command::MemberCommand;
 use fence::Fence;
@@ -129,7 +128,7 @@ impl Volumes {
                 let command =
                     MemberCommand::MissingVolumes { node: me, incarnation, missing: current.into_iter().collect() };
                 // A failed report is repeated in the next pass.
-                drop(self.api.router.execute(new_request_id().into(), command.into()).await);
+                self.api.router.report(command).await;
             }
             tokio::select! {
                 is_running = latest.changed() => if !is_running { return },
