@@ -3,6 +3,7 @@
 use crate::Client;
 use crate::request::decode_reply;
 use crate::request::plan::cannot_be_planned;
+use model::level::SUPPORTED_VERSIONS;
 use model::{Refusal, Win32Code};
 use proto::MESSAGE_BYTES_MAX;
 use proto::client::cluster_client::ClusterClient;
@@ -32,8 +33,10 @@ impl Client {
             rpc.hand_over(HandOverRequest {}).await
         });
         // A connection error is expected: the old program closes the connection when it is replaced.
-        if let Ok(reply) = request.await {
-            decode_reply(reply)?;
+        if let Ok(reply) = request.await
+            && let Err(refusal) = decode_reply(reply)
+        {
+            return Err(self.name_upgrade_step(refusal).await);
         }
         self.changed.store(true, Ordering::Relaxed);
         let deadline = Instant::now() + SUCCESSOR_TIMEOUT;
@@ -51,6 +54,24 @@ impl Client {
                 return Err(timed_out(&before));
             }
             sleep(POLL_INTERVAL).await;
+        }
+    }
+
+    /// A service that is too old for a rolling upgrade suggests a restart, after which its node could not join.
+    async fn name_upgrade_step(&self, refusal: Refusal) -> Refusal {
+        if refusal.code != Win32Code::ERROR_REVISION_MISMATCH {
+            return refusal;
+        }
+        match self.cluster().await {
+            Ok(cluster) if cluster.functional_level < SUPPORTED_VERSIONS.lowest.level.into() => {
+                let message = format!(
+                    "There is no rolling upgrade from functional level {}, so the old service keeps running: stop all \
+                     nodes, install this release on each, and then start them",
+                    cluster.functional_level
+                );
+                Refusal::new(refusal.code, message).next("quorate cluster backup saved")
+            }
+            _ => refusal,
         }
     }
 }
