@@ -38,7 +38,7 @@ const INSTALL_HINTS: &[(&str, &str)] = &[
     ("mkfs.ext4", "apt-get install e2fsprogs"),
     ("moto_server", "pip install 'moto[server,s3]'"),
     ("nft", "apt-get install nftables"),
-    ("node", "apt-get install nodejs npm"),
+    ("node", "install Node.js 26 and npm"),
     ("nsenter", "apt-get install util-linux"),
     ("openssl", "apt-get install openssl"),
     ("python3", "apt-get install python3"),

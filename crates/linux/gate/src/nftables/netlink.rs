@@ -1,7 +1,7 @@
 //! Sends batches to nf_tables over netlink. A batch is atomic: all of its messages take effect, or none does
 //! (`nfnetlink_rcv_batch` in the kernel).
 
-use netlink_packet_core::{NLM_F_ACK, NLM_F_APPEND, NLM_F_CREATE, NLM_F_REQUEST, NetlinkMessage, NetlinkPayload};
+use netfilter_core::{NLM_F_ACK, NLM_F_APPEND, NLM_F_CREATE, NLM_F_REQUEST, NetlinkMessage, NetlinkPayload};
 use netlink_packet_netfilter::nftables::{NfTablesMessage, TableMessage};
 use netlink_packet_netfilter::none::ControlMessage;
 use netlink_packet_netfilter::{NetfilterHeader, NetfilterMessage, NetfilterProtoFamily};
@@ -40,7 +40,7 @@ impl Batch {
     }
 
     pub fn create_exclusively(&mut self, family: Family, message: NfTablesMessage) {
-        self.push(NLM_F_CREATE | netlink_packet_core::NLM_F_EXCL, family, message);
+        self.push(NLM_F_CREATE | netfilter_core::NLM_F_EXCL, family, message);
     }
 
     pub fn delete(&mut self, family: Family, message: NfTablesMessage) {
