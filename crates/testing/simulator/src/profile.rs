@@ -6,6 +6,8 @@ use crate::random::Random;
 use crate::run::Conditions;
 use clap::ValueEnum;
 use cluster_state::dedup::DedupLimits;
+use model::Version;
+use model::level::SUPPORTED_VERSIONS;
 
 #[derive(Clone, Copy, Debug)]
 pub(crate) struct Profile {
@@ -100,6 +102,8 @@ pub(crate) struct Profile {
     pub watchdogs: bool,
     /// Some or all services are stopped in order, again and again. There is no other fault.
     pub orderly_stops: bool,
+    /// The functional level that the log begins at.
+    pub first_version: Version,
 }
 
 /// Scenarios that occur only in some runs.
@@ -155,6 +159,8 @@ pub enum Rare {
     Watchdogs,
     /// Some or all services are stopped in order, again and again. There is no other fault.
     Stops,
+    /// The log begins at an earlier functional level: the nodes have to raise it, or stay at the previous release's.
+    OldData,
     /// Only harmless faults occur: no lease may expire.
     Quiet,
 }
@@ -235,6 +241,10 @@ impl Profile {
             profile.nodes = scenario_random.weighted(&[(3, 2), (6, 3), (4, 4), (3, 5), (1, 8)]);
             profile.witness = scenario_random.chance(40);
         }
+        if scenario_random.chance(10) && is_ordinary || conditions.always.contains(&Rare::OldData) {
+            let level = scenario_random.between(1, SUPPORTED_VERSIONS.lowest.level.into()) as u16;
+            profile.first_version = Version { level, revision: 0 };
+        }
         profile
     }
 
@@ -285,6 +295,7 @@ impl Profile {
                 (self.unmounted_share, self.busy_witness, self.cloned_node) = (false, false, false);
                 (self.disk_latency_ms, self.resource_fault_percent) = (0, 0);
             }
+            Rare::OldData => self.first_version = SUPPORTED_VERSIONS.lowest,
             Rare::SlowWitness => self.witness_latency_ms = SLOWEST_WITNESS_MS,
             Rare::WitnessFailover => {
                 self.use_steady_witness();
@@ -397,6 +408,7 @@ impl Profile {
             scripts: false,
             watchdogs: false,
             orderly_stops: false,
+            first_version: SUPPORTED_VERSIONS.highest,
         }
     }
 }

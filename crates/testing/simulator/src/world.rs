@@ -111,7 +111,7 @@ impl World {
             (node, Computer::new(node, clock, instance, is_founder))
         });
         let computers: BTreeMap<NodeId, Computer> = computers.collect();
-        let form = form(&computers, instance, &mut random);
+        let form = form(&computers, instance, profile.first_version, &mut random);
         let mut world = World {
             profile,
             canary,
@@ -483,7 +483,7 @@ impl World {
     }
 }
 
-fn form(computers: &BTreeMap<NodeId, Computer>, instance: Guid, random: &mut Random) -> Form {
+fn form(computers: &BTreeMap<NodeId, Computer>, instance: Guid, version: model::Version, random: &mut Random) -> Form {
     let founders = computers.values().filter(|computer| computer.founder);
     let nodes = founders.map(|computer| new_node(computer.node, 1));
     Form {
@@ -493,7 +493,7 @@ fn form(computers: &BTreeMap<NodeId, Computer>, instance: Guid, random: &mut Ran
         cluster_group: GroupId(random.guid()),
         available_storage: GroupId(random.guid()),
         cluster_name_resource: ResourceId(random.guid()),
-        version: model::level::SUPPORTED_VERSIONS.highest,
+        version,
     }
 }
 

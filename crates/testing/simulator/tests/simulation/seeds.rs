@@ -92,6 +92,12 @@ fn orderly_stops_leave_the_others_their_quorum() {
 }
 
 #[test]
+fn old_data_is_raised_under_faults() {
+    let counts = run(QUIET_SEEDS, CHAOS_MS, &[Rare::OldData]);
+    assert!(counts.faults > QUIET_SEEDS && counts.starts > QUIET_SEEDS, "{counts:?}");
+}
+
+#[test]
 fn hung_witness_share_is_replaced() {
     run(4, 2 * simulator::run::CHAOS_MS, &[Rare::HungShare]);
 }
