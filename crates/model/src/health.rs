@@ -54,7 +54,7 @@ pub fn encode(faults: &[HealthFault]) -> Bytes {
 pub fn decode(value: Option<&Value>) -> Vec<HealthFault> {
     let Some(Value::Binary(bytes)) = value else { return Vec::new() };
     let list = decode_property_list(bytes).unwrap_or_default();
-    list.chunks_exact(LABELS.len()).filter_map(parse_fault).collect()
+    list.as_chunks::<{ LABELS.len() }>().0.iter().filter_map(|fault| parse_fault(fault)).collect()
 }
 
 fn parse_fault(properties: &[ListedProperty]) -> Option<HealthFault> {

@@ -50,7 +50,7 @@ impl NewCluster {
         course.start(Phase::FormingCluster, &first.name)?;
         let (client, result) = match form_cluster(&self.name, &first, &endpoint).await {
             Ok(client) => (client, Ok(())),
-            Err((Some(client), refusal)) => (client, Err(refusal)),
+            Err((Some(client), refusal)) => (*client, Err(refusal)),
             Err((None, refusal)) => return course.ended(Phase::FormingCluster, &first.name, Err(refusal)),
         };
         let result = match course.ended(Phase::FormingCluster, &first.name, result) {
@@ -204,7 +204,11 @@ fn not_online(failed: Option<&ResourceView>) -> Refusal {
 
 /// Forms a single-node cluster on `first`. If the cluster may exist despite an error, the error includes a client for
 /// cleaning up.
-async fn form_cluster(name: &str, first: &Machine, endpoint: &Endpoint) -> Result<Client, (Option<Client>, Refusal)> {
+async fn form_cluster(
+    name: &str,
+    first: &Machine,
+    endpoint: &Endpoint,
+) -> Result<Client, (Option<Box<Client>>, Refusal)> {
     let local = first.local.as_ref().unwrap_or(endpoint);
     let client = Client::connect(local).await.map_err(|refusal| (None, refusal))?;
     let created = client.create_cluster(name, &first.name, &first.address.to_string()).await;
@@ -223,8 +227,8 @@ async fn form_cluster(name: &str, first: &Machine, endpoint: &Endpoint) -> Resul
     };
     match why {
         // From here on, any local machine can serve the client.
-        None => Client::connect(endpoint).await.map_err(|refusal| (Some(client), refusal)),
-        Some(why) => Err((Some(client), why)),
+        None => Client::connect(endpoint).await.map_err(|refusal| (Some(client.into()), refusal)),
+        Some(why) => Err((Some(client.into()), why)),
     }
 }
 

@@ -30,7 +30,7 @@ impl Action {
     /// Returns `None` when the counter is used up.
     fn next_request_id(&self) -> Option<RequestId> {
         let is_left = |count: u32| (u128::from(count) <= COUNTER_MASK).then_some(count + 1);
-        let count = self.requests.fetch_update(Ordering::Relaxed, Ordering::Relaxed, is_left).ok()?;
+        let count = self.requests.try_update(Ordering::Relaxed, Ordering::Relaxed, is_left).ok()?;
         Some(RequestId(self.prefix | u128::from(count)))
     }
 }

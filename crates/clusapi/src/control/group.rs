@@ -79,7 +79,7 @@ fn last_move_bytes(moved: &CLUSCTL_GROUP_GET_LAST_MOVE_TIME_OUTPUT) -> Vec<u8> {
 
 /// Converts Unix time in milliseconds to a SYSTEMTIME in UTC.
 fn system_time(wall_ms: u64) -> SYSTEMTIME {
-    let time = Timestamp::from_millisecond(wall_ms.cast_signed()).unwrap_or_default().to_zoned(TimeZone::UTC);
+    let time = Timestamp::from_millisecond(wall_ms.cast_signed()).unwrap_or_default().to_zoned_datetime(TimeZone::UTC);
     SYSTEMTIME {
         wYear: time.year() as u16,
         wMonth: time.month() as u16,

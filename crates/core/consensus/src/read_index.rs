@@ -41,7 +41,7 @@ impl PendingReads {
     /// Completes the read that `context` identifies. Returns its ticket if it belongs to this start and is still
     /// pending.
     pub(crate) fn complete(&mut self, context: &[u8]) -> Option<u64> {
-        let mut parts = context.chunks_exact(8).map(|part| part.iter().fold(0, |n, byte| n << 8 | u64::from(*byte)));
+        let mut parts = context.as_chunks().0.iter().copied().map(u64::from_be_bytes);
         if !Self::is_context(context) || parts.next() != Some(self.me) || parts.next() != Some(self.nonce) {
             return None;
         }

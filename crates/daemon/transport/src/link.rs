@@ -143,7 +143,7 @@ impl Link {
     fn mark_up(&self, channel: Channel) -> bool {
         let mut connection = self.connection();
         let came_up = !connection.closed && connection.channel.is_none();
-        connection.channel = Some(channel).filter(|_| !connection.closed);
+        connection.channel = (!connection.closed).then_some(channel);
         connection.was_refused = false;
         if came_up {
             connection.up_at = Some(Instant::now());

@@ -191,7 +191,7 @@ fn host_and_port(text: &str) -> Option<(String, u16)> {
     }
     let (host, port) = text.rsplit_once(':').map_or((text, Some(PORT)), |(host, port)| (host, port.parse().ok()));
     let is_host = !host.is_empty() && host.bytes().all(|c| c.is_ascii_alphanumeric() || b"-._".contains(&c));
-    Some((host.to_owned(), port.filter(|port| *port != 0)?)).filter(|_| is_host)
+    is_host.then_some((host.to_owned(), port.filter(|port| *port != 0)?))
 }
 
 pub(crate) fn create_signer(key: &Key) -> Result<TSigner, DnsError> {

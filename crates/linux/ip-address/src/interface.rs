@@ -90,7 +90,7 @@ impl Interfaces {
 }
 
 const UNUSABLE_FLAGS: AddressFlags =
-    AddressFlags::Tentative.union(AddressFlags::Dadfailed).union(AddressFlags::Deprecated);
+    AddressFlags::Tentative.union(AddressFlags::DadFailed).union(AddressFlags::Deprecated);
 
 /// Returns the address flags: the 32-bit attribute if the kernel sends it, otherwise the 8 bits in the header.
 fn flags(message: &AddressMessage) -> AddressFlags {

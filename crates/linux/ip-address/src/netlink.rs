@@ -2,9 +2,11 @@
 //! call, so the reply is ready when that returns.
 
 use crate::netlink_attributes::strip_unused_attributes;
-use netlink_packet_core::{NLM_F_ACK, NLM_F_DUMP, NLM_F_REQUEST, NetlinkHeader, NetlinkMessage, NetlinkPayload};
+use libc::NETLINK_ROUTE;
+use netlink_packet_core::{
+    Emitable, NLM_F_ACK, NLM_F_DUMP, NLM_F_REQUEST, NetlinkHeader, NetlinkMessage, NetlinkPayload,
+};
 use netlink_packet_route::RouteNetlinkMessage;
-use netlink_sys::protocols::NETLINK_ROUTE;
 use netlink_sys::{Socket, SocketAddr};
 use std::io;
 use std::sync::Once;
@@ -17,7 +19,7 @@ pub struct Netlink {
 
 impl Netlink {
     pub fn open() -> io::Result<Netlink> {
-        let mut socket = Socket::new(NETLINK_ROUTE)?;
+        let socket = Socket::new(NETLINK_ROUTE)?;
         socket.bind_auto()?;
         socket.connect(&SocketAddr::new(0, 0))?;
         Ok(Netlink { socket, sequence: 0 })
@@ -40,10 +42,8 @@ impl Netlink {
         let mut header = NetlinkHeader::default();
         header.flags = flags;
         header.sequence_number = self.sequence;
-        let mut packet = NetlinkMessage::new(header, NetlinkPayload::from(message));
-        packet.finalize();
-        let mut buffer = vec![0; packet.buffer_len()];
-        packet.serialize(&mut buffer);
+        let mut buffer = Vec::new();
+        NetlinkMessage::new(header, NetlinkPayload::from(message)).emit(&mut buffer).map_err(io::Error::other)?;
         self.socket.send(&buffer, 0).map(drop)
     }
 
@@ -59,7 +59,7 @@ impl Netlink {
                 }
                 match message.payload {
                     NetlinkPayload::InnerMessage(message) => received.push(message),
-                    NetlinkPayload::Error(error) if error.code.is_some() => return Err(error.to_io()),
+                    NetlinkPayload::Error(error) if !error.is_ack() => return Err(error.to_io()),
                     NetlinkPayload::Error(_) | NetlinkPayload::Done(_) => return Ok(received),
                     _ => {}
                 }
@@ -73,7 +73,7 @@ impl Netlink {
 pub(crate) fn messages(datagram: &[u8]) -> impl Iterator<Item = NetlinkMessage<RouteNetlinkMessage>> + '_ {
     static WARNED: Once = Once::new();
     raw_messages(datagram).filter_map(|message| {
-        let decoded = NetlinkMessage::<RouteNetlinkMessage>::deserialize(&strip_unused_attributes(message));
+        let decoded = NetlinkMessage::<RouteNetlinkMessage>::deserialize(strip_unused_attributes(message));
         decoded
             .inspect_err(|error| {
                 WARNED.call_once(|| tracing::warn!("ignoring a netlink message that cannot be decoded: {error}"));
@@ -102,10 +102,8 @@ mod tests {
         let mut link = LinkMessage::default();
         link.header.index = index;
         link.attributes = vec![LinkAttribute::IfName(name.to_owned())];
-        let mut message = NetlinkMessage::from(RouteNetlinkMessage::NewLink(link));
-        message.finalize();
-        let mut bytes = vec![0; message.buffer_len()];
-        message.serialize(&mut bytes);
+        let mut bytes = Vec::new();
+        NetlinkMessage::from(RouteNetlinkMessage::NewLink(link)).emit(&mut bytes).unwrap();
         bytes
     }
 

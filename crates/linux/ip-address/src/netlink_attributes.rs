@@ -1,7 +1,7 @@
 //! Strips unused attributes from netlink messages about links and `tc(8)` filters before they are decoded. A link has
 //! more than a hundred attributes, new kernels add more, and a decoder that fails on one of them loses the whole link.
 
-use netlink_packet_core::{DefaultNla, Emitable, NlasIterator};
+use netlink_packet_core::{DefaultNla, Nla, NlasIterator};
 use std::borrow::Cow;
 
 /// The type of a used attribute, and the types of the nested attributes to keep. An empty list keeps the whole value.
@@ -38,8 +38,8 @@ pub(crate) fn strip_unused_attributes(message: &[u8]) -> Cow<'_, [u8]> {
 }
 
 fn append_used(output: &mut Vec<u8>, attributes: &[u8], used: &[UsedAttribute]) {
-    for attribute in NlasIterator::new(attributes).map_while(Result::ok) {
-        let Some((kind, nested)) = used.iter().find(|(kind, _)| *kind == attribute.kind()) else { continue };
+    for attribute in NlasIterator::new(attributes).into_iter().flatten() {
+        let Some((kind, nested)) = used.iter().find(|(kind, _)| *kind == attribute.kind_bare()) else { continue };
         let mut value = Vec::new();
         if nested.is_empty() {
             value.extend_from_slice(attribute.value());
@@ -47,17 +47,14 @@ fn append_used(output: &mut Vec<u8>, attributes: &[u8], used: &[UsedAttribute]) 
             let nested: Vec<UsedAttribute> = nested.iter().map(|kind| (*kind, &[][..])).collect();
             append_used(&mut value, attribute.value(), &nested);
         }
-        let attribute = DefaultNla::new(*kind, value);
-        let start = output.len();
-        output.resize(start + attribute.buffer_len(), 0);
-        attribute.emit(&mut output[start..]);
+        DefaultNla::new(*kind, value).emit(output).expect("no longer than the attribute that was read");
     }
 }
 
 #[cfg(test)]
 mod tests {
     use super::*;
-    use netlink_packet_core::NetlinkMessage;
+    use netlink_packet_core::{Emitable, NetlinkMessage};
     use netlink_packet_route::RouteNetlinkMessage;
     use netlink_packet_route::link::{InfoKind, LinkAttribute, LinkInfo, LinkMessage};
 
@@ -70,12 +67,10 @@ mod tests {
         link.attributes = vec![LinkAttribute::IfName("bond0".into()), LinkAttribute::Other(mtu), kind()];
         let LinkAttribute::LinkInfo(info) = &mut link.attributes[2] else { unreachable!() };
         info.push(LinkInfo::Other(data));
-        let mut message = NetlinkMessage::from(RouteNetlinkMessage::NewLink(link.clone()));
-        message.finalize();
-        let mut bytes = vec![0; message.buffer_len()];
-        message.serialize(&mut bytes);
+        let mut bytes = Vec::new();
+        NetlinkMessage::from(RouteNetlinkMessage::NewLink(link.clone())).emit(&mut bytes).unwrap();
         assert!(NetlinkMessage::<RouteNetlinkMessage>::deserialize(&bytes).is_err(), "the decoder stumbles over it");
-        let decoded = NetlinkMessage::<RouteNetlinkMessage>::deserialize(&strip_unused_attributes(&bytes)).unwrap();
+        let decoded = NetlinkMessage::<RouteNetlinkMessage>::deserialize(strip_unused_attributes(&bytes)).unwrap();
         link.attributes = vec![LinkAttribute::IfName("bond0".into()), kind()];
         assert_eq!(decoded.payload, RouteNetlinkMessage::NewLink(link).into());
     }

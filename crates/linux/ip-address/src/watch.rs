@@ -2,9 +2,9 @@
 
 use crate::interface::{Interface, from_link, local_address};
 use crate::netlink::messages;
+use libc::NETLINK_ROUTE;
 use netlink_packet_core::NetlinkPayload;
 use netlink_packet_route::RouteNetlinkMessage;
-use netlink_sys::protocols::NETLINK_ROUTE;
 use netlink_sys::{Socket, SocketAddr};
 use rustix::io::Errno;
 use std::io;
@@ -35,9 +35,9 @@ pub struct Watch(Socket);
 
 impl Watch {
     pub fn open() -> io::Result<Watch> {
-        let mut socket = Socket::new(NETLINK_ROUTE)?;
+        let socket = Socket::new(NETLINK_ROUTE)?;
         socket.bind(&SocketAddr::new(0, MULTICAST_GROUPS))?;
-        socket.set_non_blocking(true)?;
+        socket.set_nonblocking(true)?;
         Ok(Watch(socket))
     }
 

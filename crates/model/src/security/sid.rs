@@ -88,9 +88,7 @@ impl Sid {
             return None;
         }
         let authority = header[2..].iter().fold(0, |number, byte| number << 8 | u64::from(*byte));
-        let sub_authorities = rest.get(..4 * count)?.chunks_exact(4);
-        let sub_authorities =
-            sub_authorities.map(|bytes| u32::from_le_bytes([bytes[0], bytes[1], bytes[2], bytes[3]])).collect();
+        let sub_authorities = rest.get(..4 * count)?.as_chunks().0.iter().copied().map(u32::from_le_bytes).collect();
         Some(Sid { authority, sub_authorities })
     }
 

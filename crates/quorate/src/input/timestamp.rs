@@ -19,7 +19,7 @@ pub(crate) fn utc_warning(typed: &[String], zone: &TimeZone) -> Option<String> {
     typed.iter().filter_map(|word| word.rsplit('=').next()).find_map(|text| {
         let lacks_offset = text.contains(':') && text.parse::<Time>().is_ok() && text.parse::<Timestamp>().is_err();
         let time = parse(text).ok().filter(|_| lacks_offset)?;
-        let local = time.to_zoned(zone.clone());
+        let local = time.to_zoned_datetime(zone.clone());
         let meant = format!("{}{}", time.strftime("%FT%T"), local.strftime("%:z"));
         (!local.offset().is_zero()).then(|| format!("{text} is read as UTC; for local time, write {meant}"))
     })
@@ -27,8 +27,8 @@ pub(crate) fn utc_warning(typed: &[String], zone: &TimeZone) -> Option<String> {
 
 fn parse_at(text: &str, now: Timestamp) -> Result<Timestamp, ParseTimeError> {
     let text = text.trim();
-    let today = now.to_zoned(TimeZone::UTC).date();
-    let at = |moment: DateTime| moment.to_zoned(TimeZone::UTC).map(|zoned| zoned.timestamp()).ok();
+    let today = now.to_zoned_datetime(TimeZone::UTC).date();
+    let at = |moment: DateTime| moment.to_zoned_datetime(TimeZone::UTC).map(|zoned| zoned.timestamp()).ok();
     let named = match text.to_lowercase().as_str() {
         "now" => Some(now),
         "today" => at(today.into()),
@@ -39,7 +39,7 @@ fn parse_at(text: &str, now: Timestamp) -> Result<Timestamp, ParseTimeError> {
         let ago = text.strip_suffix("ago").unwrap_or(text).trim().trim_start_matches('-');
         // 00:48:45 is a time of day, not 48 minutes ago.
         let span = ago.parse::<Span>().ok().filter(|_| ago != text || !text.contains(':'))?;
-        now.to_zoned(TimeZone::UTC).checked_sub(span).ok().map(|zoned| zoned.timestamp())
+        now.to_zoned_datetime(TimeZone::UTC).checked_sub(span).ok().map(|zoned| zoned.timestamp())
     };
     let time_of_day = || text.parse::<Time>().ok().and_then(|time| at(today.to_datetime(time)));
     let found = named

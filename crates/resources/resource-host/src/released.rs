@@ -61,7 +61,7 @@ pub fn from_message(datagram: ReleasedDatagram) -> Result<SignedReleased, Malfor
     if !body.groups.len().is_multiple_of(GROUP_BYTES) {
         return Err(Malformed);
     }
-    let groups = body.groups.chunks_exact(GROUP_BYTES).map(decode_group).collect();
+    let groups = body.groups.as_chunks::<GROUP_BYTES>().0.iter().map(|group| decode_group(group)).collect();
     let released = Released {
         node: NodeId(body.node),
         incarnation: Incarnation(body.incarnation),

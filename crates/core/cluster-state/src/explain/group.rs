@@ -118,7 +118,7 @@ impl State {
             };
             Statement { node: name, possible: true, ..statement }
         };
-        let owner = Some(self.group(id).owner).filter(|_| self.group(id).parked);
+        let owner = self.group(id).parked.then_some(self.group(id).owner);
         owner.into_iter().chain(self.candidates_for(id, PlacementTrigger::Failure)).map(assess).collect()
     }
 

@@ -57,7 +57,7 @@ impl Consensus {
         let (term, last_index) = (self.current_term(), self.engine.raft.raft_log.last_index());
         let (now, extension) = (self.extra.presence.now(), self.extension_ticks());
         // Callers repeat their requests, so a pause between extensions lets changes through.
-        let earlier = Some(self.transfer.catch_up_deadline).filter(|_| self.transfer.term == term);
+        let earlier = (self.transfer.term == term).then_some(self.transfer.catch_up_deadline);
         let earlier = earlier.filter(|deadline| now < deadline + 2 * extension);
         let catch_up_deadline = earlier.unwrap_or(now + extension);
         self.transfer =

@@ -263,7 +263,7 @@ impl ExtraVoterProxy {
                 (self.is_missing, self.retry_at) = (false, tick);
                 self.call(tick, Some(WitnessRequest::Create(record)))
             }
-            None => self.call(tick, Some(WitnessRequest::Find).filter(|_| self.cached_record.is_none())),
+            None => self.call(tick, self.cached_record.is_none().then_some(WitnessRequest::Find)),
         }
     }
 

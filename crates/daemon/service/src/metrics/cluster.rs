@@ -49,7 +49,7 @@ fn write_votes(text: &mut TextEncoder, published: &PublishedState) {
     let (state, voters) = (&published.state, &published.status.voters.voters);
     let vote_owner = |voter: &VoterId| match voter.second_of() {
         Some(of) => Some(of.node),
-        None => Some(voter.node).filter(|_| !voter.is_extra()),
+        None => (!voter.is_extra()).then_some(voter.node),
     };
     let mut votes: BTreeMap<Option<NodeId>, u32> = BTreeMap::new();
     voters.iter().for_each(|voter| *votes.entry(vote_owner(voter)).or_default() += 1);

@@ -78,7 +78,7 @@ impl PublishedState {
     pub fn votes(&self) -> impl Iterator<Item = Option<NodeId>> + '_ {
         self.status.voters.voters.iter().map(|voter: &VoterId| match voter.second_of() {
             Some(of) => Some(of.node),
-            None => Some(voter.node).filter(|_| !voter.is_extra()),
+            None => (!voter.is_extra()).then_some(voter.node),
         })
     }
 

@@ -113,7 +113,7 @@ impl Identity {
 
 fn parameters(common_name: &str, names: Vec<String>, now: Timestamp, days: i64) -> Result<CertificateParams> {
     let midnight = |days: i64| {
-        let date = (now + SignedDuration::from_hours(24 * days)).to_zoned(TimeZone::UTC).date();
+        let date = (now + SignedDuration::from_hours(24 * days)).to_zoned_datetime(TimeZone::UTC).date();
         date_time_ymd(date.year().into(), date.month().unsigned_abs(), date.day().unsigned_abs())
     };
     let mut params = CertificateParams::new(names)?;

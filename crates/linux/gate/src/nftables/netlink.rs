@@ -1,11 +1,12 @@
 //! Sends batches to nf_tables over netlink. A batch is atomic: all of its messages take effect, or none does
 //! (`nfnetlink_rcv_batch` in the kernel).
 
+use libc::NETLINK_NETFILTER;
 use netfilter_core::{NLM_F_ACK, NLM_F_APPEND, NLM_F_CREATE, NLM_F_REQUEST, NetlinkMessage, NetlinkPayload};
 use netlink_packet_netfilter::nftables::{NfTablesMessage, TableMessage};
 use netlink_packet_netfilter::none::ControlMessage;
 use netlink_packet_netfilter::{NetfilterHeader, NetfilterMessage, NetfilterProtoFamily};
-use netlink_sys::{Socket, SocketAddr, protocols::NETLINK_NETFILTER};
+use netlink_sys::{Socket, SocketAddr};
 use rustix::io::Errno;
 use std::io;
 
@@ -59,7 +60,7 @@ impl Batch {
 
 impl Nfnetlink {
     pub fn open() -> io::Result<Nfnetlink> {
-        let mut socket = Socket::new(NETLINK_NETFILTER)?;
+        let socket = Socket::new(NETLINK_NETFILTER)?;
         socket.bind_auto()?;
         socket.connect(&SocketAddr::new(0, 0))?;
         // Omit the request from error replies: a batch can be long.
@@ -89,7 +90,7 @@ impl Nfnetlink {
         self.socket.send(&batch.bytes, 0)?;
         let mut first_error = None;
         loop {
-            let mut buffer = Vec::with_capacity(8192);
+            let mut buffer = [0; 8192];
             let length = match self.socket.recv(&mut buffer, MSG_DONTWAIT) {
                 Ok(length) => length,
                 Err(error) if error.kind() == io::ErrorKind::Interrupted => continue,

@@ -12,8 +12,6 @@ use std::io;
 /// `enum bpf_map_type`
 const HASH: u32 = 1;
 const ARRAY: u32 = 2;
-/// `R_BPF_64_64`: the loader replaces the instruction's immediate with the map.
-const MAP_RELOCATION: u32 = 1;
 
 /// Map definitions for the `maps` section: type, key size, value size, maximum entries, flags.
 const MAPS: [(&str, [u32; 5]); 2] =
@@ -45,7 +43,7 @@ pub fn write(name: &GateName) -> io::Result<Vec<u8>> {
         add_symbol(&mut object, &program, programs, position, code.len(), SymbolKind::Text);
         for reference in references {
             let symbol = map_symbols.iter().find(|(map, _)| *map == reference.map).expect("both maps are there").1;
-            let flags = RelocationFlags::Elf { r_type: MAP_RELOCATION };
+            let flags = RelocationFlags::Elf { r_type: object::elf::R_BPF_64_64 };
             let relocation = Relocation { offset: position + reference.position, symbol, addend: 0, flags };
             object.add_relocation(programs, relocation).map_err(io::Error::other)?;
         }

@@ -5,9 +5,10 @@ use crate::GateName;
 use crate::interfaces::Interface;
 use aya::programs::{SchedClassifier, TcAttachType};
 use ip_address::netlink::Netlink;
+use libc::NETLINK_ROUTE;
 use netlink_packet_route::RouteNetlinkMessage;
 use netlink_packet_route::tc::{TcAttribute, TcFilterBpfOption, TcMessage, TcOption};
-use netlink_sys::{Socket, SocketAddr, protocols::NETLINK_ROUTE};
+use netlink_sys::{Socket, SocketAddr};
 use rustix::io::Errno;
 use std::io;
 
@@ -39,12 +40,10 @@ pub fn tc_position(interface: &Interface, attach_type: TcAttachType, gate_progra
     let mut request = TcMessage::with_index(interface.index.cast_signed());
     // The two filter chains of clsact (`linux/pkt_sched.h`: TC_H_CLSACT with TC_H_MIN_INGRESS, TC_H_MIN_EGRESS).
     request.header.parent = if attach_type == TcAttachType::Ingress { 0xffff_fff2 } else { 0xffff_fff3 }.into();
-    let filters = Netlink::open()?.dump(RouteNetlinkMessage::GetTrafficFilter(request))?;
+    let filters = Netlink::open()?.dump(RouteNetlinkMessage::GetFilter(request))?;
     let programs = filters.into_iter().filter_map(|message| match message {
         // Each priority starts with a header entry that is not a filter.
-        RouteNetlinkMessage::NewTrafficFilter(filter) if u32::from(filter.header.handle) != 0 => {
-            Some(program_name(filter))
-        }
+        RouteNetlinkMessage::NewFilter(filter) if u32::from(filter.header.handle) != 0 => Some(program_name(filter)),
         _ => None,
     });
     Ok(position(programs, gate_program))
@@ -65,7 +64,7 @@ fn program_name(filter: TcMessage) -> String {
 
 /// Returns the program's position among the tcx programs, which run before all filters. Returns `First` on a kernel
 /// without tcx.
-pub fn tcx_position(interface: &str, attach_type: TcAttachType, gate_program: &str) -> FilterPosition {
+pub fn tcx_position(interface: u32, attach_type: TcAttachType, gate_program: &str) -> FilterPosition {
     match SchedClassifier::query_tcx(interface, attach_type) {
         Ok((_, programs)) => {
             position(programs.iter().map(|info| info.name_as_str().unwrap_or_default().to_owned()), gate_program)
@@ -79,7 +78,7 @@ pub struct ChangeMonitor(Socket);
 
 impl ChangeMonitor {
     pub fn open() -> io::Result<ChangeMonitor> {
-        let mut socket = Socket::new(NETLINK_ROUTE)?;
+        let socket = Socket::new(NETLINK_ROUTE)?;
         socket.bind(&SocketAddr::new(0, MULTICAST_GROUPS))?;
         Ok(ChangeMonitor(socket))
     }
@@ -89,7 +88,7 @@ impl ChangeMonitor {
         let mut changed = false;
         loop {
             // The caller queries the current state, so the content of the notification is not needed.
-            match self.0.recv(&mut Vec::with_capacity(1), MSG_DONTWAIT) {
+            match self.0.recv(&mut [0], MSG_DONTWAIT) {
                 Ok(_) => changed = true,
                 Err(error) if error.kind() == io::ErrorKind::Interrupted => {}
                 Err(error) => return changed || error.raw_os_error() == Some(Errno::NOBUFS.raw_os_error()),

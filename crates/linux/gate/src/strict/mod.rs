@@ -22,10 +22,10 @@ use crate::clock::{boot_now, has_time_namespace_offset};
 use crate::guarded::GuardedAddresses;
 use crate::interfaces::{self, AttachedInterfaces, Interface, is_gone};
 use crate::{Form, Gate, GateName};
+use aya::Ebpf;
 use aya::maps::{Array, HashMap, MapData};
-use aya::programs::tc::{self, NlOptions, SchedClassifierLink, TcAttachOptions, TcHandle};
+use aya::programs::tc::{self, NlOptions, SchedClassifierLink, TcAttach, TcHandle};
 use aya::programs::{LinkOrder, ProgramError, SchedClassifier, TcAttachType};
-use aya::{Ebpf, EbpfLoader};
 use elf::program_name;
 use errors::to_io;
 use filter::{ADDRESSES_MAP, DEADLINE_MAP, Direction, FOLLOWS_DEADLINE, SHUT};
@@ -53,11 +53,11 @@ pub struct Strict {
     following: BTreeSet<IpAddr>,
     guarded: GuardedAddresses,
     attached: AttachedInterfaces,
-    /// Name and both tcx links of each interface, by index. The list is empty on a kernel without tcx.
-    tcx_links: BTreeMap<u32, (String, Vec<SchedClassifierLink>)>,
+    /// Both tcx links of each interface, by index. The list is empty on a kernel without tcx.
+    tcx_links: BTreeMap<u32, Vec<SchedClassifierLink>>,
     /// Interfaces that still need tcx links. Each link takes the kernel 10 ms, so this is deferred and no client waits
     /// for it: new clsact filters are first anyway.
-    tcx_pending: BTreeMap<u32, String>,
+    tcx_pending: BTreeSet<u32>,
     /// The gate has been opened before, so the request that added the first address has completed.
     has_opened: bool,
     monitor: ChangeMonitor,
@@ -96,7 +96,7 @@ impl Strict {
             guarded: GuardedAddresses::default(),
             attached: AttachedInterfaces::default(),
             tcx_links: BTreeMap::new(),
-            tcx_pending: BTreeMap::new(),
+            tcx_pending: BTreeSet::new(),
             has_opened: false,
             monitor: ChangeMonitor::open()?,
             needs_recheck: false,
@@ -130,7 +130,7 @@ impl Strict {
         links.into_iter().for_each(std::mem::forget);
         for interface in attached {
             self.attached.add(interface.index);
-            self.tcx_pending.insert(interface.index, interface.name);
+            self.tcx_pending.insert(interface.index);
         }
         for interface in changes.detach {
             detach(&self.name, &interface)?;
@@ -142,17 +142,16 @@ impl Strict {
     }
 
     /// Attaches the programs ahead of all filters with tcx links. Attaches nothing before Linux 6.6.
-    fn attach_tcx(&mut self, index: u32, name: String) {
+    fn attach_tcx(&mut self, index: u32) {
         // Drop the existing links first: a program cannot be attached twice.
         self.tcx_links.remove(&index);
         let links = DIRECTIONS.into_iter().map_while(|(direction, attach_type)| {
             let program = program(&mut self.ebpf, &program_name(&self.name, direction)).ok()?;
-            let link =
-                program.attach_with_options(&name, attach_type, TcAttachOptions::TcxOrder(LinkOrder::first())).ok()?;
+            let link = program.attach(index, TcAttach::Tcx { attach_type, order: LinkOrder::first() }).ok()?;
             program.take_link(link).ok()
         });
         let links = links.collect();
-        self.tcx_links.insert(index, (name, links));
+        self.tcx_links.insert(index, links);
     }
 
     /// Puts the filters first again if other programs have changed anything since the last renewal. After a failure,
@@ -168,26 +167,21 @@ impl Strict {
         }
         // One interface per renewal.
         if std::mem::replace(&mut self.has_opened, true)
-            && let Some((index, name)) = self.tcx_pending.pop_first()
+            && let Some(index) = self.tcx_pending.pop_first()
         {
-            self.attach_tcx(index, name);
+            self.attach_tcx(index);
         }
         if due {
             self.checked_at = now;
-            let overtaken = |(name, links): &(String, Vec<SchedClassifierLink>)| {
+            let is_overtaken = |index: &u32| {
                 let behind = |(direction, attach_type)| {
-                    filter_order::tcx_position(name, attach_type, &program_name(&self.name, direction))
+                    filter_order::tcx_position(*index, attach_type, &program_name(&self.name, direction))
                         == FilterPosition::Behind
                 };
-                !links.is_empty() && DIRECTIONS.into_iter().any(behind)
+                !self.tcx_links[index].is_empty() && DIRECTIONS.into_iter().any(behind)
             };
-            let overtaken: Vec<(u32, String)> = self
-                .tcx_links
-                .iter()
-                .filter(|(_, entry)| overtaken(entry))
-                .map(|(index, (name, _))| (*index, name.clone()))
-                .collect();
-            overtaken.into_iter().for_each(|(index, name)| self.attach_tcx(index, name));
+            let overtaken: Vec<u32> = self.tcx_links.keys().copied().filter(is_overtaken).collect();
+            overtaken.into_iter().for_each(|index| self.attach_tcx(index));
         }
     }
 
@@ -205,7 +199,7 @@ impl Strict {
                 FilterPosition::Behind => {
                     let temporary = self.attach_filter(interface, direction, attach_type, TcHandle::AUTO_ASSIGN)?;
                     // Dropping the link detaches the filter.
-                    drop(SchedClassifierLink::attached(&interface.name, attach_type, PRIORITY, handle, None)?);
+                    drop(SchedClassifierLink::attached(interface.index, attach_type.into(), PRIORITY, handle, None)?);
                     std::mem::forget(self.attach_filter(interface, direction, attach_type, handle)?);
                     drop(temporary);
                 }
@@ -222,8 +216,10 @@ impl Strict {
         handle: TcHandle,
     ) -> io::Result<SchedClassifierLink> {
         let program = program(&mut self.ebpf, &program_name(&self.name, direction))?;
-        let options = TcAttachOptions::Netlink(NlOptions { priority: PRIORITY, handle, classid: None });
-        let link = program.attach_with_options(&interface.name, attach_type, options).map_err(to_io)?;
+        let options = NlOptions { priority: PRIORITY, handle, classid: None };
+        let link = program
+            .attach(interface.index, TcAttach::Netlink { parent: attach_type.into(), options })
+            .map_err(to_io)?;
         program.take_link(link).map_err(to_io)
     }
 
@@ -264,7 +260,7 @@ impl Strict {
     }
 
     fn set_state(&mut self, address: IpAddr, value: u64) -> io::Result<()> {
-        self.addresses.insert(key(address), value, 0).map_err(to_io)
+        self.addresses.insert(&key(address), &value, 0).map_err(to_io)
     }
 }
 
@@ -285,7 +281,7 @@ impl Gate for Strict {
         self.shut_in_kernel()?;
         (self.before_sending)();
         // Set the shared deadline first, so that a newly opened address never follows an old one.
-        self.deadline.set(0, deadline.0, 0).map_err(to_io)?;
+        self.deadline.set(0, &deadline.0, 0).map_err(to_io)?;
         if deadline <= boot_now() {
             return Ok(());
         }
@@ -314,14 +310,14 @@ impl Gate for Strict {
 
     fn shut_all(&mut self) -> io::Result<()> {
         self.guarded.shut_all();
-        self.deadline.set(0, 0, 0).map_err(to_io)?;
+        self.deadline.set(0, &0, 0).map_err(to_io)?;
         self.shut_in_kernel()
     }
 }
 
 /// Adds the clsact qdisc. One that already exists is fine; it may belong to another program.
 fn add_clsact(interface: &Interface) -> io::Result<()> {
-    match tc::qdisc_add_clsact(&interface.name).map_err(to_io) {
+    match tc::qdisc_add_clsact(interface.index).map_err(to_io) {
         Err(error) if error.kind() != io::ErrorKind::AlreadyExists => Err(error),
         _ => Ok(()),
     }
@@ -336,8 +332,8 @@ pub fn remove_leftovers(name: &GateName) -> io::Result<()> {
 /// Detaches both filters from one interface. A missing filter is not an error.
 fn detach(name: &GateName, interface: &Interface) -> io::Result<()> {
     for (direction, attach_type) in DIRECTIONS.into_iter().rev() {
-        let removed =
-            tc::qdisc_detach_program(&interface.name, attach_type, &program_name(name, direction)).map_err(to_io);
+        let removed = tc::qdisc_detach_program(interface.index, attach_type.into(), &program_name(name, direction))
+            .map_err(to_io);
         match removed {
             Err(error) if !is_gone(&error) && error.kind() != io::ErrorKind::NotFound => return Err(error),
             _ => {}
@@ -347,8 +343,7 @@ fn detach(name: &GateName, interface: &Interface) -> io::Result<()> {
 }
 
 fn load(name: &GateName) -> io::Result<Ebpf> {
-    // Skip the kernel's BTF: the filter does not use it, and reading it takes longer than everything else.
-    let mut ebpf = EbpfLoader::new().btf(None).load(&elf::write(name)?).map_err(to_io)?;
+    let mut ebpf = Ebpf::load(&elf::write(name)?).map_err(to_io)?;
     for (direction, _) in DIRECTIONS {
         program(&mut ebpf, &program_name(name, direction))?.load().map_err(to_io)?;
     }

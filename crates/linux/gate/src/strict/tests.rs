@@ -103,7 +103,7 @@ fn load_with_addresses() -> io::Result<Ebpf> {
         let mut addresses =
             HashMap::<_, [u8; 16], u64>::try_from(ebpf.map_mut(ADDRESSES_MAP).expect("a map")).expect("its type");
         for (known, open) in guarded() {
-            addresses.insert(key(known), if open { FOLLOWS_DEADLINE } else { SHUT }, 0).expect("room");
+            addresses.insert(&key(known), if open { &FOLLOWS_DEADLINE } else { &SHUT }, 0).expect("room");
         }
     }
     set_deadline(&mut ebpf, u64::MAX);
@@ -112,7 +112,7 @@ fn load_with_addresses() -> io::Result<Ebpf> {
 
 fn set_deadline(ebpf: &mut Ebpf, deadline: u64) {
     let mut map = Array::<_, u64>::try_from(ebpf.map_mut(DEADLINE_MAP).expect("a map")).expect("its type");
-    map.set(0, deadline, 0).expect("one deadline");
+    map.set(0, &deadline, 0).expect("one deadline");
 }
 
 /// Runs the filter in the kernel and returns its verdict, or `None` if the kernel rejects the frame for a test run.

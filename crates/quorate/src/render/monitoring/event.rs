@@ -27,7 +27,7 @@ pub(crate) fn event_page(page: &Page, event: &EventView, zone: &TimeZone) -> Str
 
 /// Formats a time with its offset, so that `--since` reads it back. Returns `None` where the zone is UTC.
 fn local_time(time: &str, zone: &TimeZone) -> Option<String> {
-    let local = time.parse::<jiff::Timestamp>().ok()?.to_zoned(zone.clone());
+    let local = time.parse::<jiff::Timestamp>().ok()?.to_zoned_datetime(zone.clone());
     (local.offset().seconds() != 0).then(|| local.strftime("%Y-%m-%d %H:%M:%S%.3f%:z").to_string())
 }
 

@@ -29,7 +29,7 @@ pub(crate) fn trends_page(page: &Page, view: &TrendsView) -> String {
 pub(crate) fn timeline_page(page: &Page, periods: &[PeriodView], zone: &TimeZone) -> String {
     let time =
         |time: &Option<String>, otherwise: &str| match time.as_ref().and_then(|time| time.parse::<Timestamp>().ok()) {
-            Some(time) => Cell::new(time.to_zoned(zone.clone()).strftime("%F %T").to_string()),
+            Some(time) => Cell::new(time.to_zoned_datetime(zone.clone()).strftime("%F %T").to_string()),
             None => Cell::new(otherwise),
         };
     let row = |period: &PeriodView| {

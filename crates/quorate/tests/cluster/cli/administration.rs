@@ -373,7 +373,8 @@ fn frozen_node_does_not_block_commands() {
     kill(service, Signal::STOP);
     let nodes = wait_until("a command ends sooner than the connection to n1 can be lost", DEADLINE, || {
         let sent_at = Instant::now();
-        Some(dev.json(&["node", "list"])).filter(|_| sent_at.elapsed() < Duration::from_secs(8))
+        let nodes = dev.json(&["node", "list"]);
+        (sent_at.elapsed() < Duration::from_secs(8)).then_some(nodes)
     });
     kill(service, Signal::CONT);
     assert_eq!(nodes.as_array().map(Vec::len), Some(3));

@@ -121,7 +121,7 @@ impl Renewals {
             let is_new = until > known && known & CUT_COUNT_MASK == cuts;
             (is_new && (known == 0 || boot_now() < BootTime(known))).then_some(until)
         };
-        if self.until.fetch_update(Ordering::AcqRel, Ordering::Acquire, extends).is_ok() {
+        if self.until.try_update(Ordering::AcqRel, Ordering::Acquire, extends).is_ok() {
             self.wake_threads();
         }
     }
@@ -133,7 +133,7 @@ impl Renewals {
             let cut = until.0 & !CUT_COUNT_MASK | u64::from((known as u8).wrapping_add(1));
             (until.0 < known && boot_now() < BootTime(known)).then_some(cut)
         };
-        if self.until.fetch_update(Ordering::AcqRel, Ordering::Acquire, shortens).is_ok() {
+        if self.until.try_update(Ordering::AcqRel, Ordering::Acquire, shortens).is_ok() {
             self.wake_threads();
         }
         Ok(())
@@ -143,7 +143,7 @@ impl Renewals {
     fn revive(&self, until: BootTime) {
         let extends =
             |known: u64| Some(until.0 & !CUT_COUNT_MASK | known & CUT_COUNT_MASK).filter(|until| *until > known);
-        if self.until.fetch_update(Ordering::AcqRel, Ordering::Acquire, extends).is_ok() {
+        if self.until.try_update(Ordering::AcqRel, Ordering::Acquire, extends).is_ok() {
             self.wake_threads();
         }
     }

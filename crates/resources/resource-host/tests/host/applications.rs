@@ -168,7 +168,7 @@ async fn output_flood_neither_blocks_nor_bloats_the_host() {
         resident.trim().trim_end_matches(" kB").parse().unwrap()
     };
     // A host that buffered the flood would grow without bound. This one grows only while it loads the gate programs in
-    // the background, by the size of the kernel's type information.
+    // the background.
     let is_bounded = (0..10).any(|_| {
         let before_kb = memory_kb_after(0);
         memory_kb_after(10_000_000) < before_kb + 5_000

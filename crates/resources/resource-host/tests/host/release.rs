@@ -108,22 +108,19 @@ async fn host_releases_when_the_lease_expires() {
     node.expect_nothing_left();
 }
 
-/// Loading the programs reads the kernel's type information, which this test replaces with a FIFO that nobody writes
+/// Loading the programs reads the offsets of the time namespace, which this test replaces with a FIFO that nobody writes
 /// to.
 #[tokio::test(flavor = "current_thread")]
 async fn lease_is_renewed_while_gate_programs_load() {
-    let Some(()) = lab::root_or_skip("mount over the kernel's type information") else { return };
+    let Some(()) = lab::root_or_skip("mount over a file in /proc") else { return };
     let node = Node::new();
-    let directory = node.file("btf");
-    fs::create_dir(&directory).unwrap();
-    mkfifoat(CWD, directory.join("vmlinux"), Mode::RWXU).unwrap();
-    let script =
-        format!("mount -t tmpfs none /sys/kernel && cp -a {} /sys/kernel/ && exec \"$0\" \"$@\"", directory.display());
+    let offsets = node.file("offsets");
+    mkfifoat(CWD, &offsets, Mode::RWXU).unwrap();
+    let script = format!("mount --bind {} /proc/$$/timens_offsets && exec \"$0\" \"$@\"", offsets.display());
     let mut host = Host::start_wrapped(&node, &format!("unshare --mount sh -c '{script}'")).await;
     let first = host.lease_ms(3_000);
     // Opening succeeds once the host has started to read.
-    let types = format!("/proc/{}/root/sys/kernel/btf/vmlinux", host.pid());
-    let open = || rustix::fs::open(&types, OFlags::WRONLY | OFlags::NONBLOCK | OFlags::CLOEXEC, Mode::empty()).ok();
+    let open = || rustix::fs::open(&offsets, OFlags::WRONLY | OFlags::NONBLOCK | OFlags::CLOEXEC, Mode::empty()).ok();
     let _unwritten = lab::wait::until("the host loads the programs", TEST_TIMEOUT, open);
     host.lease_ms(3_600_000);
     eventually("the first lease is over", || resource_host::boot_now() > first.plus_ms(100));

@@ -9,13 +9,12 @@ use windows::Win32::Networking::Clustering::*;
 use windows::core::{HSTRING, PCWSTR, w};
 
 fn numbers(bytes: &[u8]) -> Vec<u32> {
-    bytes.chunks_exact(4).map(|bytes| u32::from_le_bytes(bytes.try_into().expect("four"))).collect()
+    bytes.as_chunks().0.iter().copied().map(u32::from_le_bytes).collect()
 }
 
 /// Splits a MULTI_SZ into its strings.
 fn texts(bytes: &[u8]) -> Vec<String> {
-    let units: Vec<u16> =
-        bytes.chunks_exact(2).map(|bytes| u16::from_le_bytes(bytes.try_into().expect("two"))).collect();
+    let units: Vec<u16> = bytes.as_chunks().0.iter().copied().map(u16::from_le_bytes).collect();
     assert_eq!(units.last(), Some(&0));
     let texts = units[..units.len() - 1].split(|unit| *unit == 0);
     texts.map(String::from_utf16_lossy).filter(|text| !text.is_empty()).collect()

@@ -190,7 +190,7 @@ impl Takeover<'_> {
                 }
                 Step::ChangedDisk(before, mounts) => {
                     self.stop(&before.id).await?;
-                    let mounts = Some(Value::MultiSz(mounts.clone())).filter(|_| !mounts.is_empty());
+                    let mounts = (!mounts.is_empty()).then(|| Value::MultiSz(mounts.clone()));
                     client
                         .set_property(Object::Resource(&before.id), PropertyScope::Private, MOUNT_POINTS, mounts)
                         .await?;
