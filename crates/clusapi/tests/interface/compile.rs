@@ -21,8 +21,7 @@ static ARCHIVE: LazyLock<Vec<u8>> = LazyLock::new(|| {
 /// Creates a temporary directory with both libraries.
 pub fn library_dir() -> TempDir {
     let dir = tempfile::tempdir().expect("a folder");
-    let test = std::env::current_exe().expect("a test is a program");
-    let library = test.parent().expect("a folder").join("libclusapi.so");
+    let library = lab::workspace_library("clusapi");
     for name in ["libclusapi.so", "libclusapi.so.0"] {
         symlink(&library, dir.path().join(name)).expect("linked");
     }

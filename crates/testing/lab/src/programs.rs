@@ -83,12 +83,23 @@ pub fn tool() -> Result<&'static Path, Skip> {
 /// Cargo passes the path of a binary only to the tests of its own package, but `cargo test --workspace` builds all
 /// binaries before it runs any test.
 pub fn workspace_binary(program: &str) -> Result<PathBuf, Skip> {
-    let caller = std::env::current_exe().map_err(|error| Skip(error.to_string()))?;
-    // Test executables are one directory deeper than binaries.
-    let mut candidates = caller.ancestors().skip(1).take(2).map(|dir| dir.join(program));
-    candidates
-        .find(|file| file.is_file())
-        .ok_or_else(|| Skip(format!("the program {program} is not built: cargo test --workspace --no-run")))
+    let found = build_folders().map(|folder| folder.join(program)).find(|file| file.is_file());
+    found.ok_or_else(|| Skip(format!("the program {program} is not built: cargo test --workspace --no-run")))
+}
+
+/// Returns the shared library of a package that the running test depends on. For tests, Cargo leaves it in a folder
+/// that is named by a hash, and tells nobody which: so this is the latest build.
+pub fn workspace_library(package: &str) -> PathBuf {
+    let builds = build_folders().filter_map(|folder| folder.join("build").join(package).read_dir().ok()).flatten();
+    let libraries = builds.filter_map(|build| Some(build.ok()?.path().join(format!("out/lib{package}.so"))));
+    let by_age = libraries.filter_map(|library| Some((library.metadata().ok()?.modified().ok()?, library)));
+    by_age.max().unwrap_or_else(|| panic!("lib{package}.so is not built")).1
+}
+
+/// The folders from the running program up to its profile's. A test is in `PROFILE/build/PACKAGE/HASH/out`.
+fn build_folders() -> impl Iterator<Item = PathBuf> {
+    let caller = std::env::current_exe().expect("this program has a path");
+    Vec::from_iter(caller.ancestors().skip(1).take(5).map(Path::to_path_buf)).into_iter()
 }
 
 /// Returns `chrt` and its arguments if this user may use real-time priority, and nothing otherwise.

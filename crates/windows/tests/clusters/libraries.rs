@@ -46,9 +46,9 @@ fn c_template() -> &'static Path {
     LIBRARY.get_or_init(|| compile_template("greeter.c", "gcc", "-std=gnu11"))
 }
 
-/// Returns the path of the Rust template, which cargo builds next to this test.
+/// Returns the path of the Rust template, which cargo builds for this test.
 fn rust_template() -> PathBuf {
-    std::env::current_exe().expect("a test is a program").with_file_name("libgreeter.so")
+    lab::workspace_library("greeter")
 }
 
 /// Starts a cluster with the greeter resource online. Returns the cluster and the greeter's port.

@@ -17,8 +17,7 @@ pub fn library_dir(name: &str) -> PathBuf {
     let dir = Path::new(env!("CARGO_TARGET_TMPDIR")).join(name);
     let _ = std::fs::remove_dir_all(&dir);
     std::fs::create_dir_all(&dir).expect("the folder can be made");
-    let test = std::env::current_exe().expect("a test is a program");
-    let library = test.parent().expect("a folder").join("libclusapi.so");
+    let library = lab::workspace_library("clusapi");
     for name in ["libclusapi.so.0", "libclusapi.so", "libresutils.so", "libntlanman.so"] {
         std::os::unix::fs::symlink(&library, dir.join(name)).expect("linked");
     }

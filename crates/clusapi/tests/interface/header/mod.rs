@@ -81,8 +81,7 @@ fn header_compiles_with_matching_struct_sizes() {
 
 #[test]
 fn library_has_all_symbols_and_soname() {
-    let test = std::env::current_exe().expect("a test is a program");
-    let library = test.parent().expect("a folder").join("libclusapi.so");
+    let library = lab::workspace_library("clusapi");
     let run = |program: &str, options: &[&str]| {
         let output = Command::new(program).args(options).arg(&library).output().expect("binutils are there");
         assert!(output.status.success(), "{}: {}", library.display(), String::from_utf8_lossy(&output.stderr));
