@@ -79,17 +79,21 @@ fn each_old_rule_is_needed_by_a_recorded_log() {
     assert!(unproved.is_empty(), "see recorded-logs/README.md; no log needs {unproved:?}");
 }
 
-/// Keeps the smallest log in `LOGS` that needs it, for each old rule that has none yet.
+/// Keeps the smallest log in `LOGS` that needs it, for each old rule that has none yet. A log of the rule's last level is
+/// preferred, because it also shows that the rule does not end earlier.
 #[test]
 #[ignore = "writes files"]
 fn choose_logs() {
     let (path, logs) = (kept_logs().join("needed-by.txt"), logs());
     let mut list = fs::read_to_string(&path).unwrap();
-    for (rule, level) in OLD_RULES {
-        let name = |log: &Path| log.file_name().unwrap().to_str().unwrap().to_owned();
-        let mut of_level = logs.iter().filter(|log| name(log).starts_with(&format!("{level}-")));
+    let name = |log: &Path| log.file_name().unwrap().to_str().unwrap().to_owned();
+    let of_level = |level| logs.iter().filter(move |log| name(log).starts_with(&format!("{level}-")));
+    // A difference may last for one entry only, but the random logs are too long to compare every digest.
+    let digest_interval = |log: &Path| if name(log).contains("-random-") { 50 } else { 1 };
+    for (rule, last_level) in OLD_RULES {
+        let mut candidates = (1..=*last_level).rev().flat_map(of_level);
         if !list.lines().any(|line| line.starts_with(&format!("{rule} ")))
-            && let Some(log) = of_level.find(|log| is_noticed_by(log, rule, 50))
+            && let Some(log) = candidates.find(|log| is_noticed_by(log, rule, digest_interval(log)))
         {
             fs::write(kept_logs().join(name(log)), fs::read(log).unwrap()).unwrap();
             list.push_str(&format!("{rule} {}\n", name(log)));
