@@ -47,9 +47,6 @@ impl Apply<'_> {
         if !rules.no_records {
             self.check_and_add_records(&before, &after, &mut changed)?;
         }
-        if !rules.no_retry_on_change {
-            self.reconsider_failures(&changed);
-        }
         if is_https_change {
             changed.extend(api::https::changed_settings(&before.hive, &after));
         }

@@ -109,9 +109,7 @@ old_rules! {
         no_https_history,
         no_membership_history,
         no_retry_backoff,
-        /// A change of the configuration does not cut the pauses of failed resources short.
-        no_retry_on_change,
-        /// Nor does a node that joins or is resumed.
+        /// A node that joins or is resumed does not cut the pauses of failed resources short.
         no_retry_on_new_node,
         retries_in_maintenance,
         /// A group does not remember where it has failed.
