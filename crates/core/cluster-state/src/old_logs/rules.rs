@@ -137,7 +137,6 @@ old_rules! {
         quarantine_refuses_join,
         /// So placement has no such node to avoid.
         quarantine_keeps_out,
-        no_failback_after_quarantine,
         /// A pause starts a resource that was found stopped in maintenance mode.
         forgets_health_in_maintenance,
         /// A stop that drains nothing is not recorded, and providers do not wait for other stopping nodes.

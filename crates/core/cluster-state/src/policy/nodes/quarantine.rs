@@ -83,9 +83,7 @@ impl Apply<'_> {
         });
         let text = message!(QuarantineEnds { node: name_of_node(self.state, node), why });
         self.record_node(Level::Information, node, "policies 13.6", text, Vec::new());
-        if !self.state.config.old_logs.no_failback_after_quarantine {
-            self.fail_back_to_joined(node);
-        }
+        self.fail_back_to_joined(node);
     }
 }
 
