@@ -140,7 +140,7 @@ impl Apply<'_> {
     }
 
     /// A change of a group or its resources concerns that group and its copies. Any other change may concern all.
-    pub(crate) fn reconsider_failures(&mut self, changed: &[ChangedObject]) {
+    fn reconsider_failures(&mut self, changed: &[ChangedObject]) {
         let config = &self.state.config;
         let mut groups = BTreeSet::new();
         for object in changed.iter().filter(|it| it.fate != Fate::Deleted) {

@@ -74,12 +74,12 @@ impl Apply<'_> {
         self.dirty.extend(self.state.config.groups.keys().filter(|group| self.state.config.is_copy(**group)));
     }
 
-    /// Renames what `level` would take for a setting, and the DllName of a type that it builds in.
+    /// Renames what `level` would take for a setting, and what was registered for a type that it builds in.
     fn set_aside_application_data(&mut self, level: u16) {
-        let types = BUILT_IN_TYPES.iter().filter(|it| level_of_type(it.name) == level).map(|it| Collision {
-            parent: Object::ResourceType(it.name.into()).path(),
-            name: keys::DLL_NAME,
-            is_key: false,
+        let types = BUILT_IN_TYPES.iter().filter(|it| level_of_type(it.name) == level).flat_map(|it| {
+            let parent = Object::ResourceType(it.name.into()).path();
+            let replaced = [keys::NAME, keys::DLL_NAME, "LooksAlivePollInterval", "IsAlivePollInterval"];
+            replaced.map(|name| Collision { parent: parent.clone(), name, is_key: false })
         });
         let mut collisions = migration::collisions(&self.state.hive, level);
         collisions.extend(types.filter(|it| self.state.hive.value(&it.parent, it.name).is_some()));

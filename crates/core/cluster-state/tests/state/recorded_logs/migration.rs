@@ -9,7 +9,6 @@ use cluster_state::State;
 use cluster_state::command::LogCommand;
 use model::level::SUPPORTED_VERSIONS;
 use model::{Value, Version};
-use resource_schema::{BUILT_IN_TYPES, BuiltInType};
 
 fn migrate(state: &State) -> State {
     let (mut raised, entry) =
@@ -34,14 +33,11 @@ fn state_of_every_recorded_log_is_raised_whole() {
         invariants::check_derived(&raised);
         assert!(raised == migrate(&reload(&old)), "{}: a node with a snapshot has another state", log.display());
         assert!(!raised.config().cluster.upgrade_in_progress);
-        assert!(BUILT_IN_TYPES.iter().all(|it| raised.resolve_type(it.name).is_ok()));
+        assert!(resource_schema::BUILT_IN_TYPES.iter().all(|it| raised.resolve_type(it.name).is_ok()));
         for (path, key) in old.hive().walk() {
             let find = |path: &str, name: &str| raised.hive().value(path, name);
             let moved_path = path.replacen("ClusterNodeChecks", "ClusterNodeChecks (application data)", 1);
-            // A user-defined type that becomes a built-in one takes its display name, as in an operator's upgrade.
-            let is_built_in = |it: &BuiltInType| keys::Object::ResourceType(it.name.into()).path() == path;
-            let takes_new_name = BUILT_IN_TYPES.iter().any(is_built_in);
-            for (name, value) in key.values().filter(|(name, _)| !(takes_new_name && *name == keys::NAME)) {
+            for (name, value) in key.values() {
                 let places =
                     [find(&path, name), find(&path, &format!("{name} (application data)")), find(&moved_path, name)];
                 let is_level =
