@@ -364,6 +364,7 @@ pub struct AssessmentQuery {
     pub groups: ::prost::alloc::vec::Vec<::prost::alloc::string::String>,
 }
 /// The service's verdict on the cluster, which is healthy if the freshness is CURRENT and there are no problems.
+#[non_exhaustive]
 #[derive(Clone, PartialEq, ::prost::Message)]
 pub struct Assessment {
     #[prost(enumeration = "Freshness", tag = "1")]
@@ -379,6 +380,7 @@ pub struct Assessment {
     pub findings: ::prost::alloc::vec::Vec<Finding>,
 }
 /// Something that is not in its desired state.
+#[non_exhaustive]
 #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
 pub struct Problem {
     /// node, group, affinity, health (a health fault) or degraded (lost redundancy).
@@ -2098,6 +2100,7 @@ impl Consistency {
     }
 }
 /// Whether the states in a reply can be trusted. If several reasons apply, the first one is given.
+#[non_exhaustive]
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, PartialOrd, Ord, ::prost::Enumeration)]
 #[repr(i32)]
 pub enum Freshness {
@@ -2242,6 +2245,7 @@ pub mod cluster_client {
         missing_docs,
         clippy::wildcard_imports,
         clippy::let_unit_value,
+        clippy::double_must_use,
     )]
     use tonic::codegen::*;
     use tonic::codegen::http::Uri;
@@ -2908,6 +2912,7 @@ pub mod cluster_server {
         missing_docs,
         clippy::wildcard_imports,
         clippy::let_unit_value,
+        clippy::double_must_use,
     )]
     use tonic::codegen::*;
     /// Generated trait containing gRPC methods that should be implemented for use with ClusterServer.

@@ -287,14 +287,7 @@ impl Profile {
                 (self.only_pauses, self.faults, self.isolates_nodes) = (false, true, true);
                 (self.fault_gap_ms, self.late_percent) = (8_000, 1);
             }
-            Rare::Stops => {
-                self.use_steady_witness();
-                self.use_default_policies();
-                (self.faults, self.orderly_stops, self.grows) = (true, true, false);
-                (self.scripts, self.watchdogs, self.forged_releases) = (false, false, false);
-                (self.unmounted_share, self.busy_witness, self.cloned_node) = (false, false, false);
-                (self.disk_latency_ms, self.resource_fault_percent) = (0, 0);
-            }
+            Rare::Stops => self.use_orderly_stops(),
             Rare::OldData => self.first_version = SUPPORTED_VERSIONS.lowest,
             Rare::SlowWitness => self.witness_latency_ms = SLOWEST_WITNESS_MS,
             Rare::WitnessFailover => {
@@ -320,6 +313,15 @@ impl Profile {
                 self.nodes = if self.nodes > 3 { 4 } else { 2 };
             }
         }
+    }
+
+    fn use_orderly_stops(&mut self) {
+        self.use_steady_witness();
+        self.use_default_policies();
+        (self.faults, self.orderly_stops, self.grows) = (true, true, false);
+        (self.scripts, self.watchdogs, self.forged_releases) = (false, false, false);
+        (self.unmounted_share, self.busy_witness, self.cloned_node) = (false, false, false);
+        (self.disk_latency_ms, self.resource_fault_percent) = (0, 0);
     }
 
     fn use_scripts(&mut self, watchdogs: bool) {

@@ -36,8 +36,14 @@ fn few_lines_call_the_reader_or_know_an_old_level() {
 
 #[test]
 fn nothing_is_kept_for_old_programs() {
-    let debt = r"#\[deprecated|older_host|start\.level|host_version|(has|require)_level\(|TlsMode|\.since\([0-9]\)";
+    let debt = r"#\[deprecated|older_host|start\.level|(has|require)_level\(|TlsMode|\.since\([0-9]\)";
     assert_at_most(0, &matching_lines(sources_of_today(), debt));
+}
+
+/// After a hand-over, the resource host is of the previous release, and the cluster is told so.
+#[test]
+fn few_lines_know_the_version_of_the_resource_host() {
+    assert_at_most(6, &matching_lines(sources_of_today(), "host_version"));
 }
 
 /// These stand in the rules for one release.
