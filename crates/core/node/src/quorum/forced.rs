@@ -21,11 +21,12 @@ pub struct Replayed {
 /// Applies the whole log. Uncommitted entries are included, because it is no longer possible to know which were
 /// committed.
 pub fn replay(stored: &Stored) -> Result<Replayed, NodeError> {
-    let state = match &stored.snapshot {
-        Some(snapshot) => decode_state(snapshot, SUPPORTED_VERSIONS)?,
-        None => State::empty(),
-    };
-    replay_onto(state, &stored.entries)
+    replay_onto(snapshot_state(stored)?, &stored.entries)
+}
+
+/// Returns the state that the stored entries follow.
+pub fn snapshot_state(stored: &Stored) -> Result<State, NodeError> {
+    stored.snapshot.as_ref().map_or(Ok(State::empty()), |snapshot| decode_state(snapshot, SUPPORTED_VERSIONS))
 }
 
 /// Applies the entries that follow `state`.

@@ -57,6 +57,7 @@ impl World {
             node_config(computer.voter(), incarnation, service_id, computer.founder.then(|| self.form.clone()));
         let stored = computer.disk.load_clone(self.form.instance, computer.voter());
         let mut node = Node::new(config, stored.expect("a copy of a sound disk loads")).expect("its node starts");
+        node.set_response_retention(self.profile.response_retention());
         node.set_address_mismatch(self.canary != Canary::CampaignFromAnyAddress);
         self.log(format!("a copy of node {id} starts at another address"));
         Some(ClonedNode { id, node, inbox: Vec::new(), ticks: 0 })

@@ -11,7 +11,7 @@ use crate::world::World;
 use cluster_state::{ForcedQuorum, State};
 use model::{Guid, NodeId};
 use node::Input;
-use node::quorum::forced::{Replayed, replay, sole_voter_log};
+use node::quorum::forced::{Replayed, replay_onto, snapshot_state, sole_voter_log};
 use std::collections::BTreeSet;
 
 /// Range for the duration of the partition. Whatever the other nodes commit during it is lost.
@@ -139,12 +139,15 @@ impl World {
                 return false;
             }
         };
-        let Replayed { mut state, skipped } = replay(&stored).expect("the log can be replayed");
+        // The stored results are those of a state with the run's limits and faults.
+        let mut state = snapshot_state(&stored).expect("the snapshot can be read");
+        state.set_dedup_limits(self.profile.response_retention());
+        state.inject_faults(self.canary.policy_faults());
+        let Replayed { mut state, skipped } = replay_onto(state, &stored.entries).expect("the log can be replayed");
         assert_eq!(skipped, []);
         if !state.is_formed() || !state.has_node(survivor) {
             return false;
         }
-        state.inject_faults(self.canary.policy_faults());
         let forced = ForcedQuorum { node: survivor, instance, wraps: Vec::new(), wall: state.wall() };
         if let Err(refused) = state.force_quorum(&forced) {
             self.fail("forced_quorum", format!("node {survivor} cannot go on alone: {refused:?}"));
