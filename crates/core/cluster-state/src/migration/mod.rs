@@ -1,11 +1,10 @@
-//! Raises the stored state from one functional level to the next (policies 18.17, decision 0008).
+//! Raises the stored state from one functional level to the next (decision 0008).
 //!
 //! An operator's upgrade takes one step. Data that this program cannot run takes all of them in one entry, which the
 //! first leader proposes before any node joins. It is an entry because the logs of the nodes end at different places.
 
 pub(crate) mod additions;
 
-use crate::admin::cluster::form::write_security_level;
 use crate::admin::resources::built_in_types::write_built_in_types;
 use crate::apply::Apply;
 use crate::config::Config;
@@ -18,7 +17,7 @@ use model::level::SUPPORTED_VERSIONS;
 use model::{Version, message};
 use resource_schema::BUILT_IN_TYPES;
 
-const RULE: &str = "policies 18.17";
+const RULE: &str = "decisions 0008";
 
 impl State {
     /// Returns whether the state has to be raised before a node of this program can join.
@@ -51,10 +50,7 @@ impl Apply<'_> {
 
     /// Adds what `level` has beyond the one before it. The cluster has that level already.
     pub(crate) fn add_level(&mut self, level: u16) {
-        self.write(|draft| {
-            write_security_level(draft)?;
-            write_built_in_types(draft, |name| level_of_type(name) == level)
-        });
+        self.write(|draft| write_built_in_types(draft, |name| level_of_type(name) == level));
         // Values that were application data may be settings now.
         self.state.config = Config::derive_all(&self.state.hive).unwrap_or_else(|damage| panic!("{damage}"));
         if level == 4 {

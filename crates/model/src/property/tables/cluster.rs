@@ -260,7 +260,7 @@ pub(in crate::property) const CLUSTER: &[Property] = &[
         "SecurityLevel",
         1,
         Listed(&[(0, "clear"), (1, "sign"), (2, "encrypt")]),
-        "protection of messages between nodes",
+        "least protection of messages between nodes; they are always encrypted",
     )
     .read_only(),
     list("SharedVolumeCompatibleFilters", "no effect; in WSFC: filters that shared volumes work with"),

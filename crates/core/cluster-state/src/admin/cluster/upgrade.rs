@@ -96,6 +96,7 @@ impl Apply<'_> {
         self.announce_upgrade(upgrade_flag::NODE_PREPARE);
         self.record_phase(3, "UpgradingComponents", message!(EveryNodeDecidesByLevel { version }));
         self.write_version(version, true);
+        self.write(super::form::write_security_level);
         self.add_level(version.level);
         self.announce_upgrade(upgrade_flag::NODE_COMMIT);
         self.record_phase(4, "InstallingNewComponents", message!(DatabaseHasNewForm));
