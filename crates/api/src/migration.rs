@@ -1,5 +1,5 @@
 //! The names in the cluster database that each functional level has made settings. Below that level an application may
-//! have stored anything under them, which must not start programs or reset machines afterwards (policies 18.17).
+//! have stored anything under them, which must not start programs or reset machines afterwards (decision 0008).
 //!
 //! The cluster's own migration and the restore of a backup both set such data aside.
 

@@ -30,7 +30,7 @@ pub struct VersionRange {
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 #[non_exhaustive]
 pub enum Feature {
-    /// Each log entry has the code of its reply, which every replay has to reach too (policies 18.18).
+    /// Each log entry has the code of its reply, which every replay has to reach too (decision 0008).
     StoredResults,
 }
 

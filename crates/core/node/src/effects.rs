@@ -76,7 +76,7 @@ pub enum EndCause {
     HostFinished,
     /// The cluster was raised to a functional level that this program does not support (policies 18).
     UnknownLevel,
-    /// The data has to be migrated, and this node of an earlier release still runs on it (policies 18.19).
+    /// The data has to be migrated, and this node of an earlier release still runs on it (decision 0008).
     OlderPeer(NodeId),
     /// This node's state differs from that of the other nodes (policies 23).
     StateDiffers,

@@ -60,7 +60,7 @@ pub struct Facts {
     /// The node to which the role is moving.
     pub successor: Option<Node>,
     pub policy: streaming::CommitPolicy,
-    /// Whether replicas on the timeline of an unconfirmed promotion are set aside  (policies 35.12).
+    /// Whether replicas on the timeline of an unconfirmed promotion are set aside (policies 35.12).
     pub tracks_abandoned_timelines: bool,
 }
 

@@ -154,7 +154,7 @@ mod tests {
         trust.introduce(NodeId(1), BTreeMap::from([(voter(9, 1), KEY)]));
         assert_eq!(trust.check(voter(9, 1), Some(KEY)), Ok(()));
         assert_eq!(trust.check(voter(9, 1), Some(OTHER)), Err(PeerAuthError::UnknownNode));
-        trust.set(Keyring { nodes: BTreeMap::from([(voter(2, 1), None)]), ..Keyring::default() });
+        trust.set(Keyring { nodes: BTreeMap::from([(voter(2, 1), Some(OTHER))]), ..Keyring::default() });
         assert_eq!(trust.check(voter(9, 1), Some(KEY)), Err(PeerAuthError::UnknownNode));
     }
 

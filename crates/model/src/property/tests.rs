@@ -70,9 +70,8 @@ fn markdown_has_one_row_per_property() {
     for kind in ObjectKind::ALL {
         let text = markdown(table(kind));
         assert_eq!(text.lines().count(), table(kind).len() + 2);
-        assert!(text.lines().all(|line| line.matches('|').count() == 8), "{text}");
+        assert!(text.lines().all(|line| line.matches('|').count() == 7), "{text}");
     }
-    let row =
-        "| SameSubnetDelay | DWORD | read, write | 250 ms | 50 to 2000 ms | 1 | heartbeat interval in one subnet |";
+    let row = "| SameSubnetDelay | DWORD | read, write | 250 ms | 50 to 2000 ms | heartbeat interval in one subnet |";
     assert!(markdown(table(ObjectKind::Cluster)).contains(row));
 }

@@ -59,7 +59,7 @@ pub enum LogCommand {
     Reports(Reports),
     /// Advances time because a timer is due.
     Tick,
-    /// Raises stored data that this program cannot run to this version (policies 18.17).
+    /// Raises stored data that this program cannot run to this version (decision 0008).
     Migrate(Version),
 }
 

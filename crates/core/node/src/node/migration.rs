@@ -1,6 +1,6 @@
 //! Starts on data that this program can read but not run: the first leader raises it with one entry, before any node
-//! joins (policies 18.17). That cannot be undone, and would stop every node of an earlier release. So while one of those
-//! runs, this node gives way instead (policies 18.19).
+//! joins (decision 0008). That cannot be undone, and would stop every node of an earlier release. So while one of those
+//! runs, this node gives way instead.
 
 use super::Node;
 use crate::effects::EndCause;

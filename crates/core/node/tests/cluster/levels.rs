@@ -1,4 +1,4 @@
-//! The migration of old data, and the results that the log stores (policies 18.17 to 18.19).
+//! The migration of old data, and the results that the log stores (decision 0008).
 
 use crate::fixture::Fixture;
 use cluster_state::State;

@@ -3,6 +3,7 @@
 //!
 //! The samples have every variant, and every member with a value that is not its default. They are in a directory named
 //! after the release that encodes them so. Never edit or regenerate one: add a directory for a release with more.
+//! Messages are not stored, so only those of the last release are kept.
 
 use replication::request::{AgentCall, AgentView, Assignment, Request};
 use replication::{Change, Record};
@@ -45,14 +46,14 @@ fn changes_in_the_log() {
 
 #[test]
 fn requests_and_responses_of_replicate() {
-    assert_round_trips::<Request>(include_str!("d986f4b/requests.jsonl"));
-    assert_round_trips::<Assignment>(include_str!("d986f4b/assignments.jsonl"));
-    assert_round_trips::<AgentView>(include_str!("d986f4b/agent_views.jsonl"));
+    assert_round_trips::<Request>(include_str!("732a08a/requests.jsonl"));
+    assert_round_trips::<Assignment>(include_str!("732a08a/assignments.jsonl"));
+    assert_round_trips::<AgentView>(include_str!("732a08a/agent_views.jsonl"));
 }
 
 #[test]
 fn calls_to_the_resource_host() {
-    assert_round_trips::<AgentCall>(include_str!("d986f4b/agent_calls.jsonl"));
+    assert_round_trips::<AgentCall>(include_str!("732a08a/agent_calls.jsonl"));
 }
 
 #[test]

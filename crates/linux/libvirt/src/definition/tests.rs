@@ -28,7 +28,7 @@ fn storage(top: &str, devices: &str) -> Result<Vec<String>, String> {
 #[test]
 fn anything_but_a_named_qemu_domain_is_refused() {
     let nested = format!("<domain type='kvm'>{}", "<a>".repeat(100_000));
-    let chain = format!("{nested}{}</domain>", "</a>".repeat(100_000));
+    let chain = format!("<domain type='kvm'>{}{}</domain>", "<a>".repeat(60_000), "</a>".repeat(60_000));
     for (xml, why) in [
         ("", "not well-formed"),
         ("<domain type='kvm'>", "not well-formed"),

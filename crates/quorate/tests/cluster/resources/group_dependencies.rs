@@ -55,14 +55,14 @@ fn upgrade_at_highest_functional_level_changes_nothing() {
     let dev = DevCluster::start(dir.path(), &["--nodes", "1", "--no-demo"]);
     for line in [&["cluster", "upgrade", "--check"][..], &["cluster", "upgrade"], &["cluster", "upgrade", "--clear"]] {
         let cluster = dev.json(line);
-        assert_eq!((&cluster["functional_level"], &cluster["upgrade_target"]), (&json!(4), &json!(4)), "{line:?}");
+        assert_eq!((&cluster["functional_level"], &cluster["upgrade_target"]), (&json!(5), &json!(5)), "{line:?}");
         assert_eq!((&cluster["mixed_mode"], &cluster["upgrade_in_progress"]), (&json!(false), &json!(false)));
     }
     assert!(stdout(&dev.run(&["cluster", "upgrade"])).contains("the highest that its nodes support"));
     assert_eq!(dev.json(&["cluster", "upgrade", "--plan"])["steps"], json!([]));
     let version = stdout(&dev.run(&["--version"]));
     assert!(version.starts_with(concat!("quorate ", env!("CARGO_PKG_VERSION"), " (commit ")), "{version}");
-    assert!(version.ends_with("functional levels 1 to 4)\n"), "{version}");
+    assert!(version.ends_with("functional levels 4 to 5)\n"), "{version}");
     let node = dev.json(&["node", "show", "n1"]);
-    assert_eq!((&node["lowest_version"], &node["highest_version"]), (&json!("1"), &json!("4")));
+    assert_eq!((&node["lowest_version"], &node["highest_version"]), (&json!("4"), &json!("5")));
 }

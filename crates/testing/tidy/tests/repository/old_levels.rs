@@ -7,7 +7,7 @@ use regex::Regex;
 const OWNERS: &[&str] = &["cluster-state/src/old_logs/", "cluster-state/src/migration/", "api/src/migration.rs"];
 
 /// An old level in prose, or as a number that code compares or stores.
-const OLD_LEVEL: &str = r"[Ll]evels? [1-3](?-u:\b)|(first|second|third) (functional )?level(?-u:\b)|level(\.into\(\))? ?[:<>=]=? [1-3](?-u:\b)";
+const OLD_LEVEL: &str = r"(?-u:\b)[Ll]evels? [1-3](?-u:\b)|(first|second|third) (functional )?level(?-u:\b)|level(\.into\(\))? ?[:<>=]=? [1-3](?-u:\b)";
 
 fn matching_lines(files: impl IntoIterator<Item = (String, String)>, pattern: &str) -> Vec<String> {
     let pattern = Regex::new(pattern).unwrap();

@@ -1,4 +1,4 @@
-//! Policies 18.17: what an earlier release has stored is raised by one entry, and loses nothing.
+//! Decision 0008: what an earlier release has stored is raised by one entry, and loses nothing.
 
 use super::{logs, replay};
 use crate::cases::script::set_up;
@@ -94,7 +94,7 @@ fn application_data_never_becomes_a_setting() {
     let library = raised.hive().value(r"ResourceTypes\Container", "DllName (application data)");
     assert_eq!(library, Some(&Value::Sz("/opt/own.so".into())));
     let events = raised.events_after(world.state.last_event(), usize::MAX);
-    assert_eq!(events.iter().filter(|event| event.text.to_string().contains("was renamed")).count(), 6);
+    assert_eq!(events.iter().filter(|event| event.text.to_string().contains("was renamed")).count(), 7);
     assert_eq!(migrate(&raised).last_event(), raised.last_event(), "a repeated entry does nothing");
 }
 
