@@ -54,6 +54,11 @@ class Suite:
         self.for_each(lambda workload: workload.move_to(machine))
         self.for_each(lambda workload: workload.record_processes(machine))
 
+    def prepare_old_stop(self, machine: Machine) -> None:
+        """Moves away what a resource host of the last release cannot stop in time."""
+        other = next(other for other in self.lab.running() if other is not machine)
+        self.for_each(lambda workload: workload.move_to(other) if workload.blocks_old_stop else None)
+
     def check_coverage(self) -> None:
         types = self.lab.machines[0].query("resource-type list")
         unused = {row["name"] for row in types if row["built_in"] and not row["resources"]}

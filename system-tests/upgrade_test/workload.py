@@ -20,6 +20,7 @@ class Workload:
     copy_probe: str = ""
     client: str = ""
     level: int = 0
+    blocks_old_stop: bool = False
     queries: list[str] = field(default_factory=list)
 
     recorded_values: json_values.Values = field(init=False, default_factory=dict)

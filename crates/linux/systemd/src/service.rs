@@ -107,14 +107,13 @@ impl Service {
     }
 
     /// Avoids a deadlock at shutdown: a bound service is ordered to stop after the cluster service, which waits for
-    /// this stop. While the cluster service has a job, this repeats the stop with `ignore-dependencies`.
+    /// this stop. While the cluster service has a job, this repeats the stop with `ignore-dependencies`. The stop of a
+    /// service that is inactive already is ordered too.
     async fn stop_ahead_of_cluster_service(&self) -> std::convert::Infallible {
         loop {
             tokio::time::sleep(ORDERING_CHECK_INTERVAL).await;
             // After a failed query, the next iteration asks again.
-            if self.active_state().await.is_ok_and(ActiveState::is_running)
-                && self.cluster_service_has_job().await == Ok(true)
-            {
+            if self.cluster_service_has_job().await == Ok(true) {
                 let unordered = (self.name.as_str(), "ignore-dependencies");
                 // On failure, the next iteration retries.
                 drop(self.systemd.call_manager::<_, OwnedObjectPath>(&self.name, "StopUnit", &unordered).await);
