@@ -88,6 +88,7 @@ impl RestartedInTime {
                 && should_be_online(state, resource.id)
                 && may_run(state, resource.id)
                 && !has_slow_pending_resource(state, resource.group)
+                && !waits_for_slow_dependent(state, resource.group)
                 && self.majority.iter().any(|node| can_own(state, *node, resource.group))
         });
         let dead: BTreeMap<ResourceId, Progress> =
@@ -173,6 +174,13 @@ fn has_slow_pending_resource(state: &State, group: GroupId) -> bool {
         is_pending && u64::from(limit_ms) > LIMIT_MS
     };
     state.config().groups.get(&group).is_some_and(|group| group.resources.iter().any(is_slow))
+}
+
+/// Returns true for a copy that may restart only after such a group on its node has stopped (policies 33.8).
+fn waits_for_slow_dependent(state: &State, copy: GroupId) -> bool {
+    let Some(owner) = state.group_runtime(copy).map(|copy| copy.owner) else { return false };
+    state.copy_waits_for_dependents(copy)
+        && state.groups_owned_by(owner).into_iter().any(|group| has_slow_pending_resource(state, group))
 }
 
 fn progress(state: &State, id: ResourceId) -> Progress {
