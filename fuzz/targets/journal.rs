@@ -23,8 +23,10 @@ static DIRECTORY: LazyLock<PathBuf> = LazyLock::new(|| {
     parent.join(format!("quorate-fuzz-journal-{}", std::process::id()))
 });
 
+type Files = Vec<(PathBuf, Vec<u8>)>;
+
 /// The files of an intact log, and its entries.
-static GOOD: LazyLock<(Vec<(PathBuf, Vec<u8>)>, Vec<LogEntry>)> = LazyLock::new(|| {
+static GOOD: LazyLock<(Files, Vec<LogEntry>)> = LazyLock::new(|| {
     let _ = std::fs::remove_dir_all(&*DIRECTORY);
     let (mut writer, _, _) = open().expect("a new log");
     for number in 1..=5 {

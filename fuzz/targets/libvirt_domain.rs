@@ -26,7 +26,7 @@ fuzz_target!(|bytes: &[u8]| {
         record.follow(&definition, &definition, |path| Some(format!("{path}'")));
         drop((definition.with_images(&record), definition.node_needs(), Status::parse(&format!("<s>{xml}</s>"))));
         let snapshot = format!("<domainsnapshot><name>a</name>{xml}</domainsnapshot>");
-        for stored in snapshots::to_stored(&[snapshot], bytes.len() % 2 == 0).into_iter().flatten() {
+        for stored in snapshots::to_stored(&[snapshot], bytes.len().is_multiple_of(2)).into_iter().flatten() {
             drop(Snapshot::parse(&stored).and_then(|it| it.to_defined(&definition, Some(&partition))));
         }
         let launched = definition.for_launch(&partition).expect("it stays well-formed");
