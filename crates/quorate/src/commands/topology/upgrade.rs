@@ -13,8 +13,11 @@ use model::level::RESOURCE_HOST_CHECK;
 
 /// Lists what is left of an upgrade. Most of that happens outside the cluster's state, so it is no dry run.
 pub(crate) async fn plan(client: &Client) -> Result<Outcome, Failure> {
-    let (cluster, nodes) = (client.cluster().await?, client.nodes().await?);
-    let findings = client.validate().await?;
+    let cluster = client.cluster().await?;
+    if let Some(view) = UpgradePlanView::with_downtime(&cluster) {
+        return Ok(Outcome::new(view, |view, _| render::upgrade_plan(view)));
+    }
+    let (nodes, findings) = (client.nodes().await?, client.validate().await?);
     // A dry run needs only read access.
     let obstacle = client.clone().planning().check_upgrade().await.err();
     let mut view = UpgradePlanView::new(&cluster, &nodes, &findings, obstacle.as_ref());

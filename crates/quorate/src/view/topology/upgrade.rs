@@ -100,6 +100,29 @@ impl UpgradePlanView {
         plan
     }
 
+    /// Returns the plan for a cluster that is too old for a rolling upgrade, and `None` for any other.
+    pub(crate) fn with_downtime(cluster: &ClusterView) -> Option<Self> {
+        if cluster.functional_level >= SUPPORTED_VERSIONS.lowest.level.into() {
+            return None;
+        }
+        let mut plan = UpgradePlanView {
+            version: PRODUCT_VERSION.into(),
+            functional_level: cluster.functional_level,
+            target_level: SUPPORTED_VERSIONS.highest.level.into(),
+            warnings: vec!["there is no rolling upgrade from this level, so all groups are interrupted".into()],
+            steps: Vec::new(),
+        };
+        for (action, text, command) in [
+            (Action::Resolve, "Back up, because the upgrade cannot be undone:", "quorate cluster backup saved"),
+            (Action::Resolve, "On all nodes, stop the service:", "systemctl stop quorate"),
+            (Action::Install, "On all nodes, install the package.", ""),
+            (Action::Start, "On all nodes, start the service, which raises the level:", "systemctl start quorate"),
+        ] {
+            plan.add(action, None, text.into(), &[command]);
+        }
+        Some(plan)
+    }
+
     pub(crate) fn incompatibilities(findings: &[Finding]) -> Vec<String> {
         let found = findings.iter().filter(|it| it.check == COMPATIBILITY_CHECK);
         found.map(|it| if it.node.is_empty() { it.text.clone() } else { format!("{}: {}", it.node, it.text) }).collect()
@@ -202,6 +225,15 @@ mod tests {
         let nodes = [node("n1", "Up", PRODUCT_VERSION, LEVEL), node("n2", "Up", "0.1.0", LEVEL - 2)];
         let expected = ["Install n2", "Restart n1", "Restart n2", "RaiseLevel -", "RaiseLevel -"];
         assert_eq!(steps(LEVEL - 2, &nodes, &[("n1", RESOURCE_HOST_CHECK)]), expected);
+    }
+
+    #[test]
+    fn only_a_cluster_below_the_lowest_level_is_stopped() {
+        let plan =
+            |functional_level| UpgradePlanView::with_downtime(&ClusterView { functional_level, ..Default::default() });
+        let lowest = u32::from(SUPPORTED_VERSIONS.lowest.level);
+        assert!(plan(lowest).is_none());
+        assert_eq!(plan(lowest - 1).unwrap().steps[1].commands, ["systemctl stop quorate"]);
     }
 
     #[test]
