@@ -14,6 +14,8 @@ const DRAIN_FAILED: u32 = 3;
 #[derive(Default)]
 pub struct Observed {
     pub freshness: Freshness,
+    /// The cluster's functional level.
+    pub level: u16,
     pub nodes: Vec<NodeView>,
     pub groups: Vec<GroupView>,
     pub rules: Vec<AffinityRuleView>,
@@ -21,11 +23,11 @@ pub struct Observed {
     pub findings: Vec<Finding>,
 }
 
-pub fn assess(Observed { freshness, nodes, groups, rules, faults, findings }: Observed) -> Assessment {
+pub fn assess(Observed { freshness, level, nodes, groups, rules, faults, findings }: Observed) -> Assessment {
     let mut assessment = Assessment::default();
     assessment.set_freshness(freshness);
     let problems = &mut assessment.problems;
-    problems.extend(nodes.iter().filter_map(|node| of_node(node, freshness)));
+    problems.extend(nodes.iter().filter_map(|node| of_node(node, freshness, level)));
     problems.extend(groups.iter().filter_map(of_group));
     problems.extend(rules.iter().filter_map(of_rule));
     problems.extend(faults.iter().map(of_fault));
@@ -39,7 +41,7 @@ pub fn assess(Observed { freshness, nodes, groups, rules, faults, findings }: Ob
     assessment
 }
 
-fn of_node(node: &NodeView, freshness: Freshness) -> Option<Problem> {
+fn of_node(node: &NodeView, freshness: Freshness, level: u16) -> Option<Problem> {
     let problem = |cause: &str| Some(Problem::new("node", &node.name, &node.state, cause));
     match node.state() {
         NodeState::Up | NodeState::Paused => match freshness {
@@ -50,8 +52,16 @@ fn of_node(node: &NodeView, freshness: Freshness) -> Option<Problem> {
             _ => None,
         },
         NodeState::Unknown => Some(Problem::new("node", &node.name, "missing", "it does not answer")),
+        // Its own program cannot say so: it does not understand the entry that raised the level.
+        NodeState::Down if highest_level(node).is_some_and(|highest| highest < level) => problem(&format!(
+            "it last ran a release that cannot join at functional level {level}; install this release there, and start it"
+        )),
         _ => problem(""),
     }
+}
+
+fn highest_level(node: &NodeView) -> Option<u16> {
+    node.highest_version.split('.').next()?.parse().ok()
 }
 
 fn of_group(group: &GroupView) -> Option<Problem> {
@@ -141,6 +151,18 @@ mod tests {
         ] {
             assert_problem(Observed { freshness, nodes: vec![node], ..current() }, expected);
         }
+    }
+
+    #[test]
+    fn node_that_missed_the_upgrade_is_told_the_step() {
+        let down = |highest: &str| Observed {
+            level: 5,
+            nodes: vec![NodeView { highest_version: highest.into(), ..node("Down") }],
+            ..current()
+        };
+        assert!(assess(down("4.1")).problems[0].cause.contains("install this release"));
+        assert_problem(down("5"), "node/n1/Down/");
+        assert_problem(down(""), "node/n1/Down/");
     }
 
     #[test]

@@ -57,6 +57,7 @@ fn observe(api: &ClientApi, published: &PublishedState, freshness: Freshness, qu
     let causes = std::cell::LazyCell::new(|| state.group_causes(ids.first().copied().filter(|_| ids.len() == 1)));
     Observed {
         freshness,
+        level: state.version().level,
         nodes: config.nodes.keys().map(|id| views::node(published, *id, &local)).collect(),
         groups: ids.iter().filter_map(|id| Some(views::group(state, config.groups.get(id)?, &causes))).collect(),
         rules: config.affinity_rules.values().map(|rule| placement::affinity_rule(state, rule)).collect(),
