@@ -272,7 +272,7 @@ impl Leadership {
         self.grantor.due(context.members, renewals, wait)
     }
 
-    /// Returns how long after the previous round the next one should start, if one is needed: for a renewal, a due
+    /// Returns how long after the previous round the next one should start: for a renewal, a due
     /// removal, the inherited bound, or to detect pauses (leases 31).
     fn next_round_spacing_ms(&self, now: BootTime, context: &LeaderContext<'_>, renewals: &Renewals) -> Option<u64> {
         // There may be more voters now than when the first round was acknowledged.
@@ -296,10 +296,10 @@ impl Leadership {
                 false => ROUND_SPACING_MS,
             }
         };
-        // Without regular rounds, a leader that nobody asks for a lease would take its own idleness for a pause.
-        let idle_spacing_ms =
-            (context.members.freeze_timeout_ms() > 0).then(|| (context.members.lease_ms() / 2).max(ROUND_SPACING_MS));
-        renewals.unanswered().filter_map(awaits_round).map(spacing).chain(idle_spacing_ms).min()
+        // Without regular rounds, a leader that nobody asks for a lease would take its own idleness for a pause,
+        // and would not notice that its datagrams are lost.
+        let idle_spacing_ms = (context.members.lease_ms() / 2).max(ROUND_SPACING_MS);
+        renewals.unanswered().filter_map(awaits_round).map(spacing).chain([idle_spacing_ms]).min()
     }
 
     fn send_round(&mut self, now: BootTime, step: RoundStep, view: &ConsensusView, actions: &mut Vec<Action>) {

@@ -24,8 +24,6 @@ pub struct HealthSample {
     pub is_leader: bool,
     /// The node considers itself a member, and therefore requests its own lease.
     pub is_member: bool,
-    /// The leader starts rounds even if nobody asks it for a lease (leases 31).
-    pub has_idle_rounds: bool,
     /// Start of the latest lease round that a quorum acknowledged; 0 if there is none yet.
     pub quorum_confirmed: BootTime,
     /// Enough voters for a quorum are in contact, but some have not yet persisted this leader's term.
@@ -48,7 +46,7 @@ pub enum LeaderFault {
 pub struct LeaderHealth {
     /// Start of the observation period: when the node became leader, or was last found unhealthy.
     since: Option<BootTime>,
-    /// Like `since`, but for lease rounds, which a node may not start before it is a member.
+    /// Like `since`, but for lease rounds.
     rounds_since: Option<BootTime>,
     was_member: bool,
     /// The submission time of the oldest unwritten batch, and when a follower was first seen ahead of it.
@@ -65,15 +63,14 @@ impl LeaderHealth {
             return None;
         }
         let since = *self.since.get_or_insert(sample.now);
-        self.rounds_since =
-            self.rounds_since.or(Some(sample.now)).filter(|_| sample.is_member || sample.has_idle_rounds);
+        self.rounds_since.get_or_insert(sample.now);
         // A leader that has just joined gets the full time for the round of its first renewal.
         if !std::mem::replace(&mut self.was_member, sample.is_member) && sample.is_member {
             self.rounds_since = Some(sample.now);
         }
         let waited_ms = |from: BootTime| sample.now.since_ns(from) / 1_000_000;
         if sample.awaits_term_writes && waited_ms(since) < TERM_WRITE_TIMEOUT_MS {
-            self.rounds_since = self.rounds_since.and(Some(sample.now));
+            self.rounds_since = Some(sample.now);
         }
         // Waiting half a lease leaves the other half for the transfer. The leader's own renewal starts a round once per
         // delay.
@@ -93,7 +90,7 @@ impl LeaderHealth {
             None => None,
         };
         if fault.is_some() {
-            (self.since, self.rounds_since) = (Some(sample.now), self.rounds_since.and(Some(sample.now)));
+            (self.since, self.rounds_since) = (Some(sample.now), Some(sample.now));
         }
         fault
     }
@@ -120,10 +117,6 @@ impl LeaderHealth {
 }
 
 impl Node {
-    pub fn has_idle_rounds(&self) -> bool {
-        self.state.config().cluster.freeze_timeout_ms > 0
-    }
-
     pub fn is_behind_a_follower(&self) -> bool {
         self.consensus.is_behind_a_follower()
     }
@@ -150,7 +143,6 @@ mod tests {
             now: at(now_ms),
             is_leader: true,
             is_member: true,
-            has_idle_rounds: true,
             quorum_confirmed: at(confirmed_ms),
             awaits_term_writes: false,
             unwritten_since: unwritten_ms.map(at),

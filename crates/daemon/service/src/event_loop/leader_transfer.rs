@@ -11,7 +11,6 @@ impl EventLoop {
             now: now.boot,
             is_leader: self.node.is_leader(),
             is_member: self.node.is_member(),
-            has_idle_rounds: self.node.has_idle_rounds(),
             quorum_confirmed: self.heartbeats.contacts().quorum_confirmed(),
             awaits_term_writes: self.heartbeats.contacts().awaits_term_writes(),
             unwritten_since: health.unwritten.front().map(|(_, since)| *since),

@@ -16,7 +16,6 @@ impl World {
             now,
             is_leader: service.node.is_leader(),
             is_member: service.node.is_member(),
-            has_idle_rounds: service.node.has_idle_rounds(),
             quorum_confirmed: service.lease_machine.quorum_confirmed().unwrap_or(BootTime(0)),
             awaits_term_writes: service.lease_machine.awaits_term_writes(),
             unwritten_since,
