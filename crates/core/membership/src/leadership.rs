@@ -274,13 +274,13 @@ impl Leadership {
 
     /// Returns how long after the previous round the next one should start: for a renewal, a due
     /// removal, the inherited bound, or to detect pauses (leases 31).
-    fn next_round_spacing_ms(&self, now: BootTime, context: &LeaderContext<'_>, renewals: &Renewals) -> Option<u64> {
+    fn next_round_spacing_ms(&self, now: BootTime, context: &LeaderContext<'_>, renewals: &Renewals) -> u64 {
         // There may be more voters now than when the first round was acknowledged.
         let bound_is_missing = !self.grantor.is_settled() && self.rounds.inherited_bound(&context.voters()).is_none();
         let last_started_at = self.rounds.last_started_at();
         let mut dues = self.due(now, context, renewals).into_iter().map(|(_, _, due)| due);
         if bound_is_missing || dues.any(|due| due < now && last_started_at.is_none_or(|started_at| started_at <= due)) {
-            return Some(ROUND_SPACING_MS);
+            return ROUND_SPACING_MS;
         }
         let awaits_round = |node: NodeId| {
             let renewal = self.pending_renewal(now, node, context, renewals)?;
@@ -299,7 +299,7 @@ impl Leadership {
         // Without regular rounds, a leader that nobody asks for a lease would take its own idleness for a pause,
         // and would not notice that its datagrams are lost.
         let idle_spacing_ms = (context.members.lease_ms() / 2).max(ROUND_SPACING_MS);
-        renewals.unanswered().filter_map(awaits_round).map(spacing).chain([idle_spacing_ms]).min()
+        renewals.unanswered().filter_map(awaits_round).map(spacing).fold(idle_spacing_ms, u64::min)
     }
 
     fn send_round(&mut self, now: BootTime, step: RoundStep, view: &ConsensusView, actions: &mut Vec<Action>) {
@@ -327,6 +327,9 @@ impl Leadership {
         // A removal that is already due waits for a round, which is covered above.
         let dues = self.due(now, context, renewals).into_iter().map(|(_, _, due)| due).chain([self.none_due_before]);
         let removal = dues.map(|due| due.plus_ns(1)).filter(|due| *due > now).min();
-        [round, removal, self.grantor.next_repeat(), releases.next_wake(context.members)].into_iter().flatten().min()
+        [Some(round), removal, self.grantor.next_repeat(), releases.next_wake(context.members)]
+            .into_iter()
+            .flatten()
+            .min()
     }
 }

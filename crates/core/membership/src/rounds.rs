@@ -114,30 +114,29 @@ impl Rounds {
         self.number > self.completed
     }
 
-    /// Returns the next step and when it is due. `min_spacing_ms` is set if something is waiting for a round that has
-    /// not started; that round starts at least this long after the previous one.
-    fn next_step(&self, min_spacing_ms: Option<u64>) -> Option<(BootTime, RoundStep)> {
+    /// Returns the next step and when it is due. A new round starts `spacing_ms` after a completed one.
+    fn next_step(&self, spacing_ms: u64) -> (BootTime, RoundStep) {
         let Some(started_at) = self.last_started_at() else {
-            return Some((BootTime(0), RoundStep::Start));
+            return (BootTime(0), RoundStep::Start);
         };
         if !self.is_in_flight() {
-            return min_spacing_ms.map(|spacing_ms| (started_at.plus_ms(spacing_ms), RoundStep::Start));
+            return (started_at.plus_ms(spacing_ms), RoundStep::Start);
         }
         let supersede_at = started_at.plus_ms(ROUND_SUPERSEDE_MS);
         let resend_at = self.last_sent.plus_ms(ROUND_RESEND_MS);
-        Some(if supersede_at <= resend_at { (supersede_at, RoundStep::Start) } else { (resend_at, RoundStep::Resend) })
+        if supersede_at <= resend_at { (supersede_at, RoundStep::Start) } else { (resend_at, RoundStep::Resend) }
     }
 
-    pub(crate) fn plan(&self, now: BootTime, min_spacing_ms: Option<u64>) -> Option<RoundStep> {
-        let (_, step) = self.next_step(min_spacing_ms).filter(|(due, _)| *due <= now)?;
+    pub(crate) fn plan(&self, now: BootTime, spacing_ms: u64) -> Option<RoundStep> {
+        let (due, step) = self.next_step(spacing_ms);
         // After a long pause both are due, and a new round makes resending the old one pointless.
         let is_superseded =
             self.last_started_at().is_none_or(|started_at| started_at.plus_ms(ROUND_SUPERSEDE_MS) <= now);
-        Some(if is_superseded { RoundStep::Start } else { step })
+        (due <= now).then_some(if is_superseded { RoundStep::Start } else { step })
     }
 
-    pub(crate) fn next_wake(&self, min_spacing_ms: Option<u64>) -> Option<BootTime> {
-        self.next_step(min_spacing_ms).map(|(due, _)| due)
+    pub(crate) fn next_wake(&self, spacing_ms: u64) -> BootTime {
+        self.next_step(spacing_ms).0
     }
 
     /// Executes `step` and returns the round to send now.

@@ -63,14 +63,14 @@ impl LeaderHealth {
             return None;
         }
         let since = *self.since.get_or_insert(sample.now);
-        self.rounds_since.get_or_insert(sample.now);
+        let rounds_since = self.rounds_since.get_or_insert(sample.now);
         // A leader that has just joined gets the full time for the round of its first renewal.
         if !std::mem::replace(&mut self.was_member, sample.is_member) && sample.is_member {
-            self.rounds_since = Some(sample.now);
+            *rounds_since = sample.now;
         }
         let waited_ms = |from: BootTime| sample.now.since_ns(from) / 1_000_000;
         if sample.awaits_term_writes && waited_ms(since) < TERM_WRITE_TIMEOUT_MS {
-            self.rounds_since = Some(sample.now);
+            *rounds_since = sample.now;
         }
         // Waiting half a lease leaves the other half for the transfer. The leader's own renewal starts a round once per
         // delay.
@@ -79,8 +79,7 @@ impl LeaderHealth {
             // Without UDP it could never remove its own earlier incarnation, and no node would get a lease again.
             false => (2 * sample.lease_ms).max(IDLE_SILENCE_MS_MIN),
         };
-        let silent_ms =
-            self.rounds_since.map_or(0, |rounds_start| waited_ms(sample.quorum_confirmed.max(rounds_start)));
+        let silent_ms = waited_ms(sample.quorum_confirmed.max(*rounds_since));
         let batch = sample.unwritten_since.filter(|_| sample.is_behind_a_follower);
         self.overtaken = self.overtaken.filter(|(known, _)| Some(*known) == batch).or(batch.map(|it| (it, sample.now)));
         let hanging = self.overtaken.filter(|(_, at)| waited_ms(since.max(*at)) > DISK_TIMEOUT_MS);
