@@ -68,7 +68,7 @@ impl ClientApi {
     pub fn silence_ms(&self, node: NodeId) -> Option<u64> {
         // Two nodes without a vote exchange no heartbeats, so their connection is the only sign of life.
         let has_vote = self.router.latest.get().votes().flatten().any(|owner| owner == node || owner == self.me());
-        if !has_vote && self.router.forwarder.is_connected(node) {
+        if !has_vote && self.router.links.is_up(node) {
             return Some(0);
         }
         Some(boot_time().since_ns(self.contacts.last_seen(node)?) / 1_000_000)

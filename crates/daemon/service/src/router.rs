@@ -1,7 +1,7 @@
 //! Lets any node serve any request: forwards commands to the leader, and holds reads until this node has caught up.
 
 use crate::host::controls::HostControls;
-use crate::peers::{Forwarder, new_request_id};
+use crate::peers::{FORWARD_TIMEOUT, new_request_id};
 use crate::runtime::display::node_name;
 use crate::runtime::event::{Event, EventSender};
 use crate::runtime::instruments::COMMIT_LATENCY;
@@ -17,6 +17,7 @@ use std::sync::Arc;
 use std::time::Duration;
 use tokio::sync::oneshot;
 use tokio::time::Instant;
+use transport::Links;
 
 /// Time that a request waits for a leader: longer than an election, shorter than a client's timeout.
 const LEADER_TIMEOUT: Duration = Duration::from_secs(10);
@@ -30,7 +31,7 @@ const RETRY_INTERVAL: Duration = Duration::from_millis(20);
 pub struct Router {
     pub events: EventSender,
     pub latest: StateReader,
-    pub forwarder: Forwarder,
+    pub links: Arc<Links>,
     pub controls: HostControls,
 }
 
@@ -46,8 +47,8 @@ impl Router {
             match self.submit_locally(&request, &command).await {
                 Some(ClientResponse::Applied(reply)) => return reply,
                 // Forward only while connected: otherwise the command certainly has not reached the leader.
-                Some(ClientResponse::NotLeader(Some(leader))) if self.forwarder.is_connected(leader) => {
-                    match Box::pin(self.forwarder.forward(leader, &request, &command)).await {
+                Some(ClientResponse::NotLeader(Some(leader))) if self.links.is_up(leader) => {
+                    match Box::pin(self.links.forward(leader, &request, &command, FORWARD_TIMEOUT)).await {
                         Forwarded::Answered(reply) => return reply,
                         Forwarded::NotLeader(_) => {}
                         Forwarded::Retry => proposed = true,
@@ -140,7 +141,7 @@ impl Router {
             match status.leader {
                 Some(leader) if leader.node == to => return Ok(Reply::Done),
                 _ if status.role == Role::Leader => self.events.input(node::Input::TransferLeadership { to }),
-                Some(leader) => drop(self.forwarder.transfer_leadership(leader.node, to).await),
+                Some(leader) => drop(self.links.transfer_leadership(leader.node, to, FORWARD_TIMEOUT).await),
                 None => {}
             }
             // Repeat the request if nothing happens: the leader may have changed in the meantime.

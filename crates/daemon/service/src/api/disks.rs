@@ -68,12 +68,12 @@ pub async fn list_all(router: &Router, me: NodeId) -> DisksReply {
     let state = &published.state;
     let mut tasks = Vec::new();
     for node in state.config().nodes.keys().copied() {
-        let (name, forwarder) = (node_name(state, node), router.forwarder.clone());
+        let (name, links) = (node_name(state, node), router.links.clone());
         tasks.push(tokio::spawn(async move {
             if node == me {
                 return list_local(name).await;
             }
-            match timeout(PEER_TIMEOUT, forwarder.disks(node)).await {
+            match timeout(PEER_TIMEOUT, links.disks(node)).await {
                 Ok(Ok(reply)) => reply,
                 Ok(Err(status)) => missing(name, status.message()),
                 Err(_) => missing(name, "it does not answer"),

@@ -403,7 +403,7 @@ impl ClientApi {
                 node_id: node.0,
                 name: node_name(&published.state, node),
                 address,
-                connected: self.router.forwarder.is_connected(node),
+                connected: self.router.links.is_up(node),
                 last_contact_ms: views::LastContact::last_contact_ms(self, node),
             })
             .collect()

@@ -63,7 +63,7 @@ pub(super) async fn send_to(
     if node == api.me() {
         return Ok(handle_locally(api, request).await);
     }
-    api.router.forwarder.control_resource(node, request).await.map_err(|status| {
+    api.router.links.control_resource(node, request).await.map_err(|status| {
         let message = format!("The node that handles the control code does not answer: {}", status.message());
         Refusal::new(Win32Code::ERROR_HOST_NODE_NOT_AVAILABLE, message).next("quorate node list")
     })

@@ -100,7 +100,7 @@ pub fn stream_all(
                 let lines: Streaming<ResourceLogLine> = if node == me {
                     Box::pin(ReceiverStream::new(stream_local(&logs, name.clone(), &request)))
                 } else {
-                    match timeout(PEER_TIMEOUT, router.forwarder.resource_log(node, request)).await {
+                    match timeout(PEER_TIMEOUT, router.links.resource_log(node, request)).await {
                         Ok(Ok(lines)) => Box::pin(lines),
                         Ok(Err(status)) => return (vec![missing(name, status.message())], None),
                         Err(_) => return (vec![missing(name, "it does not answer")], None),

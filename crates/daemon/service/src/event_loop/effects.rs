@@ -39,7 +39,7 @@ impl Shell for EventLoop {
         let is_idle = |beat: &Beat| is_large && beat.commit == self.node.status().last_index;
         let beat = Beat::from_message(&message);
         self.loop_state.sent_heartbeat |= beat.is_some_and(|beat| !beat.is_response);
-        let beat = beat.filter(|beat| is_idle(beat) && self.peers.is_connected(beat.to.node));
+        let beat = beat.filter(|beat| is_idle(beat) && self.peers.links.is_up(beat.to.node));
         if !beat.is_some_and(|beat| self.heartbeats.piggyback(beat)) {
             self.peers.send(message);
         }

@@ -188,9 +188,9 @@ impl EventLoop {
     }
 
     fn link_state(&self, node: NodeId) -> LinkState {
-        match self.peers.is_connected(node) {
+        match self.peers.links.is_up(node) {
             true => LinkState::Connected,
-            false if self.peers.refuses_connections(node) => LinkState::Refused,
+            false if self.peers.links.refuses_connections(node) => LinkState::Refused,
             false => LinkState::Silent,
         }
     }
@@ -202,7 +202,7 @@ impl EventLoop {
                 self.node.handle(now, input);
             }
             Event::Tick => {
-                if !self.loop_state.health.has_dialed_all && self.peers.have_dialed_all() {
+                if !self.loop_state.health.has_dialed_all && self.peers.links.have_attempted_all() {
                     self.loop_state.health.has_dialed_all = true;
                     self.node.handle(now, Input::PeersContacted);
                 }
@@ -237,7 +237,7 @@ impl EventLoop {
             Event::HostExited => self.handle_host_exited(now),
             Event::CleanedUp if self.node.is_finishing() => self.node.handle(now, Input::HostGone),
             Event::CleanedUp => self.start_host(),
-            Event::PeerReturned(node) => self.peers.reconnect(node),
+            Event::PeerReturned(node) => self.peers.links.reconnect(node),
             Event::CutLease(until) => self.host.cut_lease(until),
             Event::Control(call) => self.host.control(call, self.node.state()),
             Event::Receive(call) => self.host.prepare_receive(call),

@@ -20,9 +20,9 @@ use crate::lifecycle::lost_lease;
 use crate::lifecycle::setup::{self, SetupOutcome, StartOptions};
 use crate::lifecycle::{background, destruction};
 use crate::live_migration::LiveMigrations;
+use crate::peers::Peers;
 use crate::peers::extra_listeners::ExtraListeners;
 use crate::peers::public_keys::PeerKeys;
-use crate::peers::{Forwarder, Peers};
 use crate::planner::Planner;
 use crate::router::Router;
 use crate::runtime::event::{Event, EventSender};
@@ -304,7 +304,7 @@ fn start(
     let (publisher, latest) = published_state::channel(PublishedState::of(&node));
     let (notifications, _) = broadcast::channel(NOTIFICATION_QUEUE_CAPACITY);
     let (controls, (descriptions, described)) = (HostControls::new(events.clone()), DescriptionSender::channel());
-    let router = Router { events: events.clone(), latest, forwarder: Forwarder::new(Arc::new(links)), controls };
+    let router = Router { events: events.clone(), latest, links: Arc::new(links), controls };
     let peers = start_peers(&context, &mut node, &router, runtime);
     let logs = ResourceLogs::start(&context.settings.state_dir, router.latest.clone());
     let settings = context.host_settings(logs.clone(), router.controls.clone(), descriptions);
@@ -379,9 +379,9 @@ fn start_host(
 }
 
 fn start_peers(context: &ServiceContext, node: &mut Node, router: &Router, runtime: &Runtime) -> Peers {
-    let (forwarder, events) = (router.forwarder.clone(), router.events.clone());
+    let (links, events) = (router.links.clone(), router.events.clone());
     let me = (context.me.node, context.settings.peer_listen);
-    let mut peers = Peers::new(me, &context.founders(), forwarder, runtime.handle().clone(), events);
+    let mut peers = Peers::new(me, &context.founders(), links, runtime.handle().clone(), events);
     peers.update(node.state());
     node.set_address_mismatch(peers.mismatched_address(node.state()).is_some());
     peers

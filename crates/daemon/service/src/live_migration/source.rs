@@ -165,7 +165,7 @@ impl LiveMigrations {
         };
         // The channel is new, so it has capacity.
         drop(frames.try_send(first));
-        let request = self.api.router.forwarder.tunnel_migration(migration.to, ReceiverStream::new(outgoing));
+        let request = self.api.router.links.tunnel_machine(migration.to, ReceiverStream::new(outgoing));
         let responses = timeout(TARGET_READY_TIMEOUT, request).await.map_err(|_| MigrationError::NoResponse)?;
         Ok((frames, responses.map_err(|status| MigrationError::Target(status.into()))?))
     }

@@ -40,7 +40,7 @@ impl NodeMetrics {
         let others = state.config().nodes.keys().filter(|node| **node != api.me());
         let peers = others.map(|node| PeerMetrics {
             name: node_name(state, *node),
-            connected: api.router.forwarder.is_connected(*node),
+            connected: api.router.links.is_up(*node),
             silent_ms: api.contacts.last_seen(*node).map(since),
         });
         NodeMetrics {

@@ -84,7 +84,7 @@ pub async fn collect(api: &ClientApi) -> TrendsReply {
             if node == api.me() {
                 return Ok(own_lease_margins(&api));
             }
-            match timeout(PEER_TIMEOUT, api.router.forwarder.lease_margins(node)).await {
+            match timeout(PEER_TIMEOUT, api.router.links.lease_margins(node)).await {
                 Ok(Ok(series)) => Ok(series),
                 Ok(Err(status)) if status.code() == tonic::Code::Unimplemented => Err("it runs an older version"),
                 _ => Err("it does not answer"),

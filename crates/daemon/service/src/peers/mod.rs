@@ -1,4 +1,4 @@
-//! The other nodes: their addresses and routes, the links to them, and requests forwarded over those links.
+//! The other nodes: their addresses and routes, and the links to them.
 
 pub(crate) mod extra_listeners;
 pub(crate) mod public_keys;
@@ -13,15 +13,9 @@ use cluster_state::State;
 use cluster_state::command::LogCommand;
 use cluster_state::view::routes::{PrimaryAddresses, Route};
 use consensus::io::{Message, Status};
-use model::{NetInterfaceId, NodeId, Request, RequestId, VOTERS_MAX};
+use model::{NetInterfaceId, NodeId, RequestId, VOTERS_MAX};
 use node::Input;
 use node::quorum::split_brain::SplitBrain;
-use peer_proto::forward::Forwarded;
-use peer_proto::peer::{FindWitnessReply, FindWitnessRequest, MachineFrame, VolumeFrame};
-use proto::client::{
-    ControlResourceReply, ControlResourceRequest, DisksReply, ResourceLogLine, ResourceLogRequest, TimeSeries,
-};
-use proto::client::{ValidateReply, ValidateRequest, VolumesReply};
 use std::collections::{BTreeMap, BTreeSet};
 use std::net::{IpAddr, SocketAddr, ToSocketAddrs};
 use std::sync::Arc;
@@ -29,7 +23,6 @@ use std::sync::mpsc::RecvTimeoutError;
 use std::time::Duration;
 use tokio::runtime::Handle;
 use tokio::sync::mpsc;
-use tokio_stream::wrappers::ReceiverStream;
 use transport::{Addresses, LinkEvent, Links};
 
 /// Interval at which the host names of nodes are resolved again.
@@ -37,14 +30,14 @@ const RESOLVE_INTERVAL: Duration = Duration::from_secs(30);
 /// Minimum time before a silent link switches networks. The kernel itself retransmits after 200 ms (`tcp(7)`).
 const LINK_TIMEOUT_MIN: Duration = Duration::from_millis(250);
 /// Timeout for a forwarded command: longer than a deposed leader takes to notice that it no longer leads.
-const FORWARD_TIMEOUT: Duration = Duration::from_secs(5);
+pub(crate) const FORWARD_TIMEOUT: Duration = Duration::from_secs(5);
 
 /// The event loop's view of the other nodes.
 pub struct Peers {
     me: NodeId,
     /// This node's address as the others knew it when its settings were written.
     initial_address: Option<String>,
-    forwarder: Forwarder,
+    pub(crate) links: Arc<Links>,
     runtime: Handle,
     /// `host:port` of each other node, according to the state.
     names: BTreeMap<NodeId, String>,
@@ -69,7 +62,7 @@ impl Peers {
     pub fn new(
         (me, my_address): (NodeId, SocketAddr),
         founders: &BTreeMap<NodeId, String>,
-        forwarder: Forwarder,
+        links: Arc<Links>,
         runtime: Handle,
         events: EventSender,
     ) -> Peers {
@@ -81,7 +74,7 @@ impl Peers {
         let mut peers = Peers {
             me,
             initial_address,
-            forwarder,
+            links,
             runtime,
             names,
             linked,
@@ -150,7 +143,7 @@ impl Peers {
         };
         let all: Addresses = self.names.iter().map(|(node, at)| (*node, addresses(node, at))).collect();
         let linked = all.iter().filter(|(node, _)| is_linked(node));
-        self.forwarder.links.set_peers(linked.map(|(node, at)| (*node, at.clone())).collect(), &all);
+        self.links.set_peers(linked.map(|(node, at)| (*node, at.clone())).collect(), &all);
     }
 
     /// In a large cluster, links a non-voter only to the voters: the log travels through them, and a full mesh would
@@ -202,7 +195,7 @@ impl Peers {
 
     /// Returns the interfaces that do not respond although their node does over another network.
     pub fn unreachable_interfaces(&self) -> BTreeSet<NetInterfaceId> {
-        let broken = self.forwarder.links.unreachable_addresses();
+        let broken = self.links.unreachable_addresses();
         let routes = broken.iter().filter_map(|(node, addresses)| Some((self.routes.get(node)?, addresses)));
         let interfaces = routes.flat_map(|(routes, addresses)| {
             routes.iter().filter(|route| addresses.contains(&route.address)).filter_map(|route| route.interface)
@@ -213,39 +206,22 @@ impl Peers {
     pub fn send(&self, message: Message) {
         // A message with a snapshot gets a task of its own.
         let _on_runtime = self.runtime.enter();
-        self.forwarder.links.send(message);
-    }
-
-    pub fn is_connected(&self, node: NodeId) -> bool {
-        self.forwarder.is_connected(node)
-    }
-
-    pub(crate) fn refuses_connections(&self, node: NodeId) -> bool {
-        self.forwarder.links.refuses_connections(node)
-    }
-
-    /// Returns whether a connection to every other node has been attempted, successfully or not.
-    pub fn have_dialed_all(&self) -> bool {
-        self.forwarder.links.have_attempted_all()
+        self.links.send(message);
     }
 
     /// Forwards a proposal of this node's agent to the leader. If it is lost, the agent proposes it again.
     pub fn forward_proposal(&self, leader: Option<NodeId>, command: LogCommand) {
         let Some(leader) = leader.filter(|leader| *leader != self.me) else { return };
-        let forwarder = self.forwarder.clone();
+        let links = self.links.clone();
         self.runtime.spawn(async move {
-            forwarder.forward(leader, &new_request_id().into(), &command).await;
+            links.forward(leader, &new_request_id().into(), &command, FORWARD_TIMEOUT).await;
         });
-    }
-
-    pub(crate) fn reconnect(&self, node: NodeId) {
-        self.forwarder.links.reconnect(node);
     }
 
     /// Sets how long a link may be silent before it switches networks, if it has another one.
     pub(crate) fn update_ack_timeout(&self, lease_ms: u64) {
         let half_lease = Duration::from_millis(lease_ms / 2).max(LINK_TIMEOUT_MIN);
-        self.forwarder.links.set_ack_timeout(self.has_redundant_routes().then_some(half_lease));
+        self.links.set_ack_timeout(self.has_redundant_routes().then_some(half_lease));
     }
 }
 
@@ -284,99 +260,6 @@ fn resolve_names(requests: &std::sync::mpsc::Receiver<BTreeMap<NodeId, String>>,
 
 pub(crate) fn new_request_id() -> RequestId {
     RequestId(uuid::Uuid::new_v4().as_u128())
-}
-
-/// Sends commands to the leader and requests to other nodes. Shared by all tasks.
-#[derive(Clone)]
-pub struct Forwarder {
-    links: Arc<Links>,
-}
-
-impl Forwarder {
-    pub fn new(links: Arc<Links>) -> Forwarder {
-        Forwarder { links }
-    }
-
-    pub async fn forward(&self, leader: NodeId, request: &Request, command: &LogCommand) -> Forwarded {
-        self.links.forward(leader, request, command, FORWARD_TIMEOUT).await
-    }
-
-    /// Asks the leader to transfer leadership to another node.
-    pub async fn transfer_leadership(&self, leader: NodeId, to: NodeId) -> Forwarded {
-        self.links.transfer_leadership(leader, to, FORWARD_TIMEOUT).await
-    }
-
-    /// Runs the machine checks of `quorate validate` on another node.
-    pub async fn validate(&self, node: NodeId, request: ValidateRequest) -> Result<ValidateReply, tonic::Status> {
-        self.links.validate(node, request).await
-    }
-
-    /// Streams a resource's output from another node.
-    pub async fn resource_log(
-        &self,
-        node: NodeId,
-        request: ResourceLogRequest,
-    ) -> Result<tonic::Streaming<ResourceLogLine>, tonic::Status> {
-        self.links.resource_log(node, request).await
-    }
-
-    /// Asks whether another node can find a witness's record.
-    pub async fn find_witness(
-        &self,
-        node: NodeId,
-        request: FindWitnessRequest,
-    ) -> Result<FindWitnessReply, tonic::Status> {
-        self.links.find_witness(node, request).await
-    }
-
-    /// Lists the disks that another node sees.
-    pub async fn disks(&self, node: NodeId) -> Result<DisksReply, tonic::Status> {
-        self.links.disks(node).await
-    }
-
-    pub async fn lease_margins(&self, node: NodeId) -> Result<TimeSeries, tonic::Status> {
-        self.links.lease_margins(node).await
-    }
-
-    pub async fn redeem_ticket(&self, node: NodeId, code: String) -> Result<String, tonic::Status> {
-        self.links.redeem_ticket(node, code).await
-    }
-
-    /// Lists the shared volumes as another node sees them.
-    pub async fn volumes(&self, node: NodeId) -> Result<VolumesReply, tonic::Status> {
-        self.links.volumes(node).await
-    }
-
-    /// Opens a tunnel to the node that serves a shared volume.
-    pub async fn tunnel_volume(
-        &self,
-        node: NodeId,
-        frames: ReceiverStream<VolumeFrame>,
-    ) -> Result<tonic::Streaming<VolumeFrame>, tonic::Status> {
-        self.links.tunnel_volume(node, frames).await
-    }
-
-    /// Opens a tunnel for migrating a virtual machine's memory to another node.
-    pub async fn tunnel_migration(
-        &self,
-        node: NodeId,
-        frames: ReceiverStream<MachineFrame>,
-    ) -> Result<tonic::Streaming<MachineFrame>, tonic::Status> {
-        self.links.tunnel_machine(node, frames).await
-    }
-
-    /// Sends a control code to the library of a resource or type on another node.
-    pub async fn control_resource(
-        &self,
-        node: NodeId,
-        request: ControlResourceRequest,
-    ) -> Result<ControlResourceReply, tonic::Status> {
-        self.links.control_resource(node, request).await
-    }
-
-    pub fn is_connected(&self, node: NodeId) -> bool {
-        self.links.is_up(node)
-    }
 }
 
 /// Forwards link events to the event loop.

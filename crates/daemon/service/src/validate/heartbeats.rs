@@ -20,8 +20,7 @@ pub(super) fn of_this_node(api: &ClientApi, published: &PublishedState) -> Optio
         return None;
     }
     let state = &published.state;
-    let is_only_connected =
-        |node: &NodeId| api.router.forwarder.is_connected(*node) && api.contacts.last_seen(*node).is_none();
+    let is_only_connected = |node: &NodeId| api.router.links.is_up(*node) && api.contacts.last_seen(*node).is_none();
     let peer = match published.status.leader {
         Some(leader) => Some(leader.node),
         // In a large cluster, the log's own heartbeats are datagrams too, so the node may know no leader.

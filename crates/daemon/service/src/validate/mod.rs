@@ -143,12 +143,12 @@ impl ClientApi {
         }
         let mut tasks = Vec::new();
         for node in published.state.config().nodes.keys().copied().filter(|node| *node != self.me()) {
-            let forwarder = self.router.forwarder.clone();
+            let links = self.router.links.clone();
             tasks.push(tokio::spawn(async move {
                 let query = |findings: bool| {
                     let request = ValidateRequest { alone: true, only_facts: !findings, recent: false };
-                    let forwarder = forwarder.clone();
-                    async move { timeout(PEER_TIMEOUT, forwarder.validate(node, request)).await.ok()?.ok() }
+                    let links = links.clone();
+                    async move { timeout(PEER_TIMEOUT, links.validate(node, request)).await.ok()?.ok() }
                 };
                 // Compare the clocks using the cheap request, which runs no checks.
                 let (before, wall) = (boot_time(), wall_time());

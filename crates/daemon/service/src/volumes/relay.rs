@@ -84,7 +84,7 @@ impl Volumes {
         let outgoing = ReceiverStream::new(outgoing);
         let responses: ResponseStream = match node == self.api.me() {
             true => Box::pin(ReceiverStream::new(self.serve(node, outgoing.map(Ok)).await?)),
-            false => Box::pin(self.api.router.forwarder.tunnel_volume(node, outgoing).await?),
+            false => Box::pin(self.api.router.links.tunnel_volume(node, outgoing).await?),
         };
         Ok((frames, responses))
     }

@@ -71,13 +71,9 @@ impl Volumes {
                 let response = async {
                     match node == me {
                         true => Ok(this.local_status().await),
-                        false => this
-                            .api
-                            .router
-                            .forwarder
-                            .volumes(node)
-                            .await
-                            .map_err(|status| NodeError::Call(status.into())),
+                        false => {
+                            this.api.router.links.volumes(node).await.map_err(|status| NodeError::Call(status.into()))
+                        }
                     }
                 };
                 let response = match is_up {

@@ -67,7 +67,7 @@ async fn redeem(auth: &Authenticator, ticket: String) -> Result<SessionUser, Ref
     let denied = |message| Refusal::new(Win32Code::ERROR_ACCESS_DENIED, message).next("quorate web");
     let user = match issuer_of(&ticket).filter(|issuer| *issuer != auth.api.me() && auth.scheme == Scheme::Https) {
         None => auth.api.web.tickets.redeem(&ticket, boot_time()),
-        Some(issuer) => match timeout(ISSUER_TIMEOUT, auth.api.router.forwarder.redeem_ticket(issuer, ticket)).await {
+        Some(issuer) => match timeout(ISSUER_TIMEOUT, auth.api.router.links.redeem_ticket(issuer, ticket)).await {
             Ok(Ok(user)) => user.parse().ok(),
             _ => return Err(denied("The node that made this link does not answer")),
         },

@@ -38,9 +38,9 @@ pub(super) async fn confirm(
     let voters = published.status.voters.nodes().map(|voter| voter.node);
     let mut calls = JoinSet::new();
     for node in voters.filter(|node| *node != me && published.state.active_incarnation(*node).is_some()) {
-        let (forwarder, request) = (router.forwarder.clone(), request.clone());
+        let (links, request) = (router.links.clone(), request.clone());
         calls.spawn(async move {
-            let problem = match timeout(CALL_TIMEOUT, forwarder.find_witness(node, request)).await {
+            let problem = match timeout(CALL_TIMEOUT, links.find_witness(node, request)).await {
                 Ok(Ok(reply)) => reply.problem,
                 Ok(Err(_)) | Err(_) => "the node does not answer".to_owned(),
             };
