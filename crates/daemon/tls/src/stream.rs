@@ -4,15 +4,12 @@ use crate::credentials::{Credentials, key_of};
 use model::PublicKey;
 use rustls::ServerConfig;
 use rustls::pki_types::ServerName;
-use std::io::{Error, Result};
+use std::io::Result;
 use std::net::IpAddr;
-use std::pin::Pin;
 use std::sync::Arc;
-use std::task::{Context, Poll};
-use tokio::io::{AsyncRead, AsyncWrite, BufReader, ReadBuf};
+use tokio::io::{AsyncRead, AsyncWrite, BufReader};
 use tokio::net::TcpStream;
-use tokio_rustls::{TlsAcceptor, TlsConnector, TlsStream, client};
-use tonic::transport::server::Connected;
+use tokio_rustls::{TlsAcceptor, TlsConnector, client};
 
 /// First byte of a TLS handshake record (RFC 8446 5.1). Plaintext HTTP/2 starts with `P`.
 const HANDSHAKE_RECORD: u8 = 22;
@@ -21,10 +18,12 @@ const SERVER_NAME: &str = "node.quorate.invalid";
 /// Size of the read buffer. rustls reads 4 KiB at a time, which would take five system calls per full record.
 const READ_BYTES: usize = 64 * 1024;
 
-pub enum MaybeTls {
-    Clear(TcpStream),
-    Encrypted(Box<TlsStream<BufReader<TcpStream>>>),
-}
+pub trait Stream: AsyncRead + AsyncWrite + Send + Unpin {}
+
+impl<S: AsyncRead + AsyncWrite + Send + Unpin> Stream for S {}
+
+/// A connection in plaintext or in TLS.
+pub type MaybeTls = Box<dyn Stream>;
 
 /// The authenticated key and the address of the peer.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
@@ -36,8 +35,7 @@ pub struct TlsPeerInfo {
 
 /// Opens a link to a node. Accepts only the `expected` key, or any key if that is not known yet.
 pub async fn open(stream: TcpStream, expected: Option<PublicKey>, credentials: &Credentials) -> Result<MaybeTls> {
-    let stream = connect(BufReader::with_capacity(READ_BYTES, stream), expected, credentials).await?;
-    Ok(MaybeTls::Encrypted(Box::new(stream.into())))
+    Ok(Box::new(connect(BufReader::with_capacity(READ_BYTES, stream), expected, credentials).await?))
 }
 
 /// Performs the client handshake. Accepts only the `expected` key, or any key if it is `None`.
@@ -52,83 +50,14 @@ pub async fn connect<S: AsyncRead + AsyncWrite + Unpin>(
 
 /// Detects TLS or plaintext from the first byte, which must have arrived already, and performs the server handshake if
 /// needed.
-pub async fn accept(stream: TcpStream, config: Arc<ServerConfig>) -> Result<MaybeTls> {
+pub async fn accept(stream: TcpStream, config: Arc<ServerConfig>) -> Result<(TlsPeerInfo, MaybeTls)> {
+    let from = stream.peer_addr().ok().map(|address| address.ip());
     let mut first = [0];
     stream.peek(&mut first).await?;
     if first != [HANDSHAKE_RECORD] {
-        return Ok(MaybeTls::Clear(stream));
+        return Ok((TlsPeerInfo { key: None, from }, Box::new(stream)));
     }
     let stream = TlsAcceptor::from(config).accept(BufReader::with_capacity(READ_BYTES, stream)).await?;
-    Ok(MaybeTls::Encrypted(Box::new(stream.into())))
-}
-
-impl MaybeTls {
-    fn peer_key(&self) -> Option<PublicKey> {
-        let MaybeTls::Encrypted(stream) = self else { return None };
-        let certificates = stream.get_ref().1.peer_certificates()?;
-        certificates.first().and_then(|certificate| key_of(certificate).ok())
-    }
-}
-
-impl Connected for MaybeTls {
-    type ConnectInfo = TlsPeerInfo;
-
-    fn connect_info(&self) -> TlsPeerInfo {
-        let tcp = match self {
-            MaybeTls::Clear(stream) => stream,
-            MaybeTls::Encrypted(stream) => stream.get_ref().0.get_ref(),
-        };
-        TlsPeerInfo { key: self.peer_key(), from: tcp.peer_addr().ok().map(|address| address.ip()) }
-    }
-}
-
-/// Delegates a call to whichever stream is in use.
-macro_rules! either {
-    ($this:expr, $stream:ident => $call:expr) => {
-        match $this.get_mut() {
-            MaybeTls::Clear($stream) => {
-                let $stream = Pin::new($stream);
-                $call
-            }
-            MaybeTls::Encrypted($stream) => {
-                let $stream = Pin::new($stream.as_mut());
-                $call
-            }
-        }
-    };
-}
-
-impl AsyncRead for MaybeTls {
-    fn poll_read(self: Pin<&mut Self>, cx: &mut Context<'_>, buf: &mut ReadBuf<'_>) -> Poll<Result<()>> {
-        either!(self, stream => stream.poll_read(cx, buf))
-    }
-}
-
-impl AsyncWrite for MaybeTls {
-    fn poll_write(self: Pin<&mut Self>, cx: &mut Context<'_>, buf: &[u8]) -> Poll<Result<usize>> {
-        either!(self, stream => stream.poll_write(cx, buf))
-    }
-
-    fn poll_flush(self: Pin<&mut Self>, cx: &mut Context<'_>) -> Poll<std::result::Result<(), Error>> {
-        either!(self, stream => stream.poll_flush(cx))
-    }
-
-    fn poll_shutdown(self: Pin<&mut Self>, cx: &mut Context<'_>) -> Poll<std::result::Result<(), Error>> {
-        either!(self, stream => stream.poll_shutdown(cx))
-    }
-
-    fn poll_write_vectored(
-        self: Pin<&mut Self>,
-        cx: &mut Context<'_>,
-        slices: &[std::io::IoSlice<'_>],
-    ) -> Poll<Result<usize>> {
-        either!(self, stream => stream.poll_write_vectored(cx, slices))
-    }
-
-    fn is_write_vectored(&self) -> bool {
-        match self {
-            MaybeTls::Clear(stream) => stream.is_write_vectored(),
-            MaybeTls::Encrypted(stream) => stream.is_write_vectored(),
-        }
-    }
+    let key = stream.get_ref().1.peer_certificates().and_then(|chain| key_of(chain.first()?).ok());
+    Ok((TlsPeerInfo { key, from }, Box::new(stream)))
 }

@@ -71,26 +71,28 @@ impl<K: Ord> Drop for ConnectionPermit<K> {
 }
 
 /// A connection together with its permit.
-pub struct LimitedStream<S, K: Ord> {
+pub struct LimitedStream<S, K: Ord, I> {
     pub stream: S,
+    /// What is known about the caller. The server attaches it to every request on the connection.
+    pub caller: I,
     pub permit: ConnectionPermit<K>,
 }
 
-impl<S: Connected, K: Ord> Connected for LimitedStream<S, K> {
-    type ConnectInfo = S::ConnectInfo;
+impl<S, K: Ord, I: Clone + Send + Sync + 'static> Connected for LimitedStream<S, K, I> {
+    type ConnectInfo = I;
 
-    fn connect_info(&self) -> S::ConnectInfo {
-        self.stream.connect_info()
+    fn connect_info(&self) -> I {
+        self.caller.clone()
     }
 }
 
-impl<S: AsyncRead + Unpin, K: Ord + Unpin> AsyncRead for LimitedStream<S, K> {
+impl<S: AsyncRead + Unpin, K: Ord + Unpin, I: Unpin> AsyncRead for LimitedStream<S, K, I> {
     fn poll_read(mut self: Pin<&mut Self>, cx: &mut Context<'_>, buf: &mut ReadBuf<'_>) -> Poll<std::io::Result<()>> {
         Pin::new(&mut self.stream).poll_read(cx, buf)
     }
 }
 
-impl<S: AsyncWrite + Unpin, K: Ord + Unpin> AsyncWrite for LimitedStream<S, K> {
+impl<S: AsyncWrite + Unpin, K: Ord + Unpin, I: Unpin> AsyncWrite for LimitedStream<S, K, I> {
     fn poll_write(mut self: Pin<&mut Self>, cx: &mut Context<'_>, buf: &[u8]) -> Poll<std::io::Result<usize>> {
         Pin::new(&mut self.stream).poll_write(cx, buf)
     }

@@ -6,10 +6,11 @@ use std::io::Result;
 use std::net::IpAddr;
 use std::sync::Arc;
 use std::time::Duration;
-use tls::{MaybeTls, ServerConfig, accept};
+use tls::{MaybeTls, ServerConfig, TlsPeerInfo, accept};
 use tokio::net::{TcpListener, TcpStream};
 use tokio::sync::mpsc;
 use tokio_stream::wrappers::ReceiverStream;
+use tonic::transport::server::{Connected, TcpConnectInfo};
 
 /// Timeout for a client's first byte and handshake. Real clients send at once.
 pub const FIRST_BYTE_TIMEOUT: Duration = Duration::from_secs(10);
@@ -22,24 +23,24 @@ const ACCEPT_RETRY_INTERVAL: Duration = Duration::from_millis(100);
 const CONNECTIONS_MAX: usize = 4_096;
 const CONNECTIONS_PER_ADDRESS_MAX: usize = 1_024;
 
-pub type Incoming<S> = ReceiverStream<Result<LimitedStream<S, IpAddr>>>;
+pub type Incoming<S, I> = ReceiverStream<Result<LimitedStream<S, IpAddr, I>>>;
 
 /// Returns the stream of accepted connections. Dropping it closes the listener. Must be called on a tokio runtime.
-pub fn incoming(listener: TcpListener) -> Incoming<TcpStream> {
-    incoming_with_timeout(listener, FIRST_BYTE_TIMEOUT, async |stream| Ok(stream))
+pub fn incoming(listener: TcpListener) -> Incoming<TcpStream, TcpConnectInfo> {
+    incoming_with_timeout(listener, FIRST_BYTE_TIMEOUT, async |stream: TcpStream| Ok((stream.connect_info(), stream)))
 }
 
 /// Like [`incoming`], for peers: TLS, or plaintext from a joining machine.
-pub(crate) fn incoming_peers(listener: TcpListener, config: Arc<ServerConfig>) -> Incoming<MaybeTls> {
+pub(crate) fn incoming_peers(listener: TcpListener, config: Arc<ServerConfig>) -> Incoming<MaybeTls, TlsPeerInfo> {
     incoming_with_timeout(listener, FIRST_BYTE_TIMEOUT, move |stream| accept(stream, config.clone()))
 }
 
-/// `open` prepares a connection for the server. It must finish within the same timeout as the first byte.
-fn incoming_with_timeout<S: Send + 'static, F: Future<Output = Result<S>> + Send>(
+/// `open` identifies the caller and prepares the connection for the server, within the same timeout as the first byte.
+fn incoming_with_timeout<S: Send + 'static, I: Send + 'static, F: Future<Output = Result<(I, S)>> + Send>(
     listener: TcpListener,
     setup_timeout: Duration,
     open: impl Fn(TcpStream) -> F + Clone + Send + Sync + 'static,
-) -> Incoming<S> {
+) -> Incoming<S, I> {
     let (sender, connections) = mpsc::channel(ACCEPT_QUEUE_LEN);
     let limiter = ConnectionLimiter::new(CONNECTIONS_MAX, CONNECTIONS_PER_ADDRESS_MAX);
     tokio::spawn(async move {
@@ -66,7 +67,9 @@ fn incoming_with_timeout<S: Send + 'static, F: Future<Output = Result<S>> + Send
                 };
                 match tokio::time::timeout(setup_timeout, opened).await {
                     // The send fails if the server has stopped.
-                    Ok(Ok(Some(stream))) => drop(sender.send(Ok(LimitedStream { stream, permit })).await),
+                    Ok(Ok(Some((caller, stream)))) => {
+                        drop(sender.send(Ok(LimitedStream { stream, caller, permit })).await)
+                    }
                     Ok(Err(error)) => tracing::debug!(%from, %error, "could not set up an incoming connection"),
                     Ok(Ok(None)) | Err(_) => {}
                 }
@@ -86,7 +89,7 @@ mod tests {
     async fn silent_connection_is_closed_without_blocking_others() {
         let listener = TcpListener::bind("127.0.0.1:0").await.expect("a port");
         let address = listener.local_addr().expect("bound");
-        let mut incoming = incoming_with_timeout(listener, Duration::from_millis(200), async |stream| Ok(stream));
+        let mut incoming = incoming_with_timeout(listener, Duration::from_millis(200), async |stream| Ok(((), stream)));
         let mut silent = TcpStream::connect(address).await.expect("it listens");
         let mut active = TcpStream::connect(address).await.expect("it listens");
         active.write_all(b"hello").await.expect("open");

@@ -1,7 +1,7 @@
 //! Admits local connections from identified callers to the client API: enforces connection limits and queues the
 //! connections for the gRPC server.
 
-use crate::access::{LocalStream, Principal};
+use crate::access::Principal;
 use std::io::{Error, ErrorKind, Result};
 use std::os::unix::net::UnixStream;
 use std::sync::Arc;
@@ -29,7 +29,7 @@ impl std::fmt::Display for User {
     }
 }
 
-pub type Connection = LimitedStream<LocalStream, User>;
+pub type Connection = LimitedStream<tokio::net::UnixStream, User, Principal>;
 
 #[derive(Clone)]
 pub struct LocalConnector {
@@ -74,7 +74,7 @@ impl LocalConnector {
         let connector = self.clone();
         self.runtime.spawn(async move {
             if let Ok(stream) = tokio::net::UnixStream::from_std(server_end) {
-                connector.admit(LimitedStream { stream: LocalStream { stream, principal }, permit }).await;
+                connector.admit(LimitedStream { stream, caller: principal, permit }).await;
             }
         });
         Ok(client_end)

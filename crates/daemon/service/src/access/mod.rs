@@ -6,12 +6,10 @@
 
 mod authorization;
 pub(crate) mod local_connector;
-mod local_stream;
 mod socket_mode;
 pub(crate) mod warnings;
 
 pub use authorization::{AuthorizeLayer, GrantedRights, principal_of};
-pub use local_stream::LocalStream;
 pub use socket_mode::{MODE_OWNER_ONLY, set_mode, sync_socket_mode};
 
 use crate::router::Router;

@@ -30,7 +30,7 @@ mod views;
 mod watch_stream;
 
 pub use already_member::AlreadyMember;
-pub use query::states::{LocalStates, is_state_client};
+pub use query::states::{is_state_client, serve_states};
 
 use crate::access::warnings::warnings;
 use crate::access::{Access, GrantedRights, Principal, principal_of};
@@ -349,10 +349,6 @@ impl ClientApi {
 
     fn local_info(&self, freshness: wire::Freshness) -> LocalInfo<'_> {
         LocalInfo { me: self.me(), freshness, lease_remaining_ms: self.lease_remaining_ms(), last_contact_ms: self }
-    }
-
-    pub fn local_states(&self) -> LocalStates {
-        LocalStates(self.clone())
     }
 
     fn lease_remaining_ms(&self) -> Option<u64> {

@@ -5,8 +5,8 @@ pub(crate) mod peer_handler;
 
 use crate::access::local_connector::LocalConnector;
 use crate::access::warnings::is_non_loopback;
-use crate::access::{Access, AuthorizeLayer, LocalStream, MODE_OWNER_ONLY, set_mode, sync_socket_mode};
-use crate::api::{AlreadyMember, LocalStates, is_state_client};
+use crate::access::{Access, AuthorizeLayer, MODE_OWNER_ONLY, Principal, set_mode, sync_socket_mode};
+use crate::api::{AlreadyMember, is_state_client, serve_states};
 use crate::api_handle::ClientApi;
 use crate::event_loop::hand_over::Inherited;
 use crate::runtime::event::{Event, EventSender};
@@ -21,6 +21,7 @@ use std::net::{SocketAddr, TcpListener, UdpSocket};
 use std::os::unix::net::UnixListener;
 use std::path::Path;
 use std::time::Duration;
+use sys::Caller;
 use tokio::runtime::Runtime;
 use tokio::sync::oneshot;
 use tonic::service::{LayerExt, Routes};
@@ -123,12 +124,7 @@ pub fn serve(
     let access = Access::new(api.router.clone());
     runtime.spawn(sync_socket_mode(api.settings.socket.clone(), api.router.latest.clone()));
     let (connector, unix_clients) = LocalConnector::new(runtime.handle().clone());
-    runtime.spawn(accept_local(
-        tokio::net::UnixListener::from_std(unix)?,
-        connector.clone(),
-        api.local_states(),
-        access.clone(),
-    ));
+    runtime.spawn(accept_local(tokio::net::UnixListener::from_std(unix)?, connector.clone(), api.clone()));
     runtime.spawn(crate::web::serve(api.clone(), connector));
     let member = AlreadyMember { settings: api.settings.clone() };
     let joining = JoiningServer::new(member.clone()).max_decoding_message_size(JOINING_BYTES_MAX);
@@ -164,31 +160,27 @@ pub fn serve(
 
 /// Accepts connections on the Unix socket and passes them to the gRPC server. Connections that use the non-gRPC state
 /// protocol are served here; silent ones and those over the limit are closed.
-async fn accept_local(
-    listener: tokio::net::UnixListener,
-    connector: LocalConnector,
-    states: LocalStates,
-    access: Access,
-) {
+async fn accept_local(listener: tokio::net::UnixListener, connector: LocalConnector, api: ClientApi) {
     loop {
-        let stream = match listener.accept().await.and_then(|(stream, _)| LocalStream::new(stream)) {
-            Ok(stream) => stream,
+        let accepted = listener.accept().await.and_then(|(stream, _)| Ok((Caller::of(&stream)?, stream)));
+        let (caller, stream) = match accepted {
+            Ok((caller, stream)) => (Principal::from_caller(caller), stream),
             Err(error) => {
                 tracing::warn!("a client connection cannot be accepted: {error}");
                 tokio::time::sleep(ACCEPT_RETRY_DELAY).await;
                 continue;
             }
         };
-        let Some(permit) = connector.reserve_slot(&stream.principal) else { continue };
-        let (connector, states, access) = (connector.clone(), states.clone(), access.clone());
+        let Some(permit) = connector.reserve_slot(&caller) else { continue };
+        let (connector, api) = (connector.clone(), api.clone());
         tokio::spawn(async move {
-            match tokio::time::timeout(FIRST_BYTE_TIMEOUT, is_state_client(&stream.stream)).await {
+            match tokio::time::timeout(FIRST_BYTE_TIMEOUT, is_state_client(&stream)).await {
                 Ok(Ok(true)) => {
                     // Errors need no handling: the connection closes, and the client notices.
-                    drop(states.serve(stream, access).await);
+                    drop(serve_states(&api, stream, &caller).await);
                     drop(permit);
                 }
-                Ok(Ok(false)) => connector.admit(LimitedStream { stream, permit }).await,
+                Ok(Ok(false)) => connector.admit(LimitedStream { stream, caller, permit }).await,
                 Ok(Err(_)) | Err(_) => {}
             }
         });

@@ -3,7 +3,7 @@
 //! A reply has no room for a warning, so a state that is not current is withheld.
 
 use super::unsupported_query;
-use crate::access::{Access, LocalStream};
+use crate::access::{Access, Principal};
 use crate::api_handle::ClientApi;
 use crate::assessment::stale_refusal;
 use crate::runtime::display::{group_name, node_name};
@@ -22,10 +22,6 @@ use wire::{Consistency, Freshness};
 
 /// Initial size of the read buffer; a request is much smaller.
 const READ_BYTES: usize = 1_024;
-
-/// Answers state queries from the state that this node has applied.
-#[derive(Clone)]
-pub struct LocalStates(pub ClientApi);
 
 pub fn view(state: &State, request: &wire::StateQuery) -> std::result::Result<wire::StateView, Refusal> {
     let kind = proto::answer::object_kind_from_wire(request.kind).map_err(|_| unsupported_query())?;
@@ -85,30 +81,29 @@ fn answer_locally(
     if freshness == Freshness::Current { reply } else { wire::QueryReply { applied_index: 0, ..reply } }
 }
 
-impl LocalStates {
-    /// Serves requests until the client disconnects or sends invalid data.
-    pub async fn serve(self, LocalStream { mut stream, principal }: LocalStream, access: Access) -> Result<()> {
-        let mut preface = [0; PREFACE.len()];
-        stream.read_exact(&mut preface).await?;
-        if preface != *PREFACE {
-            return Err(ErrorKind::InvalidData.into());
+/// Serves requests until the client disconnects or sends invalid data.
+pub async fn serve_states(api: &ClientApi, mut stream: UnixStream, principal: &Principal) -> Result<()> {
+    let access = Access::new(api.router.clone());
+    let mut preface = [0; PREFACE.len()];
+    stream.read_exact(&mut preface).await?;
+    if preface != *PREFACE {
+        return Err(ErrorKind::InvalidData.into());
+    }
+    let (mut input, mut output) = (Vec::with_capacity(READ_BYTES), Vec::new());
+    loop {
+        if stream.read_buf(&mut input).await? == 0 {
+            return Ok(());
         }
-        let (mut input, mut output) = (Vec::with_capacity(READ_BYTES), Vec::new());
-        loop {
-            if stream.read_buf(&mut input).await? == 0 {
-                return Ok(());
-            }
-            let mut consumed = 0;
-            while let Some((request, length)) =
-                first_question(&input[consumed..]).map_err(|error| Error::new(ErrorKind::InvalidData, error))?
-            {
-                put_answer(&answer_locally(&self.0, &request, access.check(&principal, Rights::READ)), &mut output);
-                consumed += length;
-            }
-            input.drain(..consumed);
-            stream.write_all(&output).await?;
-            output.clear();
+        let mut consumed = 0;
+        while let Some((request, length)) =
+            first_question(&input[consumed..]).map_err(|error| Error::new(ErrorKind::InvalidData, error))?
+        {
+            put_answer(&answer_locally(api, &request, access.check(principal, Rights::READ)), &mut output);
+            consumed += length;
         }
+        input.drain(..consumed);
+        stream.write_all(&output).await?;
+        output.clear();
     }
 }
 
