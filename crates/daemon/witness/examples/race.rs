@@ -10,7 +10,7 @@ use consensus::io::{Record, WitnessRequest, WitnessResponse, WitnessVote};
 use model::{Guid, NodeId, VoterId};
 use std::process::{Command, ExitCode};
 use std::sync::Arc;
-use witness::{AnyWitnessStore, FileShare, SharedDisk, WitnessStore, WitnessStoreError, execute};
+use witness::{AnyWitnessStore, FileShare, SharedDisk, WitnessStoreError, execute};
 
 const CLUSTER: Guid = Guid([7; 16]);
 /// The `quorate` subcommand that accesses disks. This example includes it, because it is much smaller than the whole
@@ -19,19 +19,14 @@ const DISK: &str = "resource-disk";
 
 fn open_store(name: &str) -> AnyWitnessStore {
     if name.starts_with('/') {
-        return AnyWitnessStore::FileShare(FileShare::new(name, CLUSTER, 1));
+        return Box::new(FileShare::new(name, CLUSTER, 1));
     }
     let command = |order: &DiskOperation| {
         let mut command = Command::new(std::env::current_exe()?);
         command.arg(DISK).args(order.to_args());
         Ok(command)
     };
-    AnyWitnessStore::Disk(SharedDisk::new(
-        Arc::new(SubprocessBlocks { disk: name.into(), command }),
-        "race",
-        CLUSTER,
-        1,
-    ))
+    Box::new(SharedDisk::new(Arc::new(SubprocessBlocks { disk: name.into(), command }), "race", CLUSTER, 1))
 }
 
 fn main() -> Result<ExitCode, Box<dyn std::error::Error>> {
@@ -48,11 +43,11 @@ fn main() -> Result<ExitCode, Box<dyn std::error::Error>> {
     };
     // One of the nodes wins the first write.
     store.write(1, Record::default(), Record::default())?;
-    let mut latest = found(execute(&mut store, WitnessRequest::Read)?)?;
+    let mut latest = found(execute(&mut *store, WitnessRequest::Read)?)?;
     while latest.0 < versions {
         let (version, before) = latest;
         let record = Record { term: version + 1, vote: WitnessVote::Held(node) };
-        latest = match execute(&mut store, WitnessRequest::Replace { version: version + 1, before, record })? {
+        latest = match execute(&mut *store, WitnessRequest::Replace { version: version + 1, before, record })? {
             WitnessResponse::Written => {
                 println!("{}", version + 1);
                 (version + 1, record)

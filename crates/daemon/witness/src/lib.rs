@@ -59,40 +59,7 @@ impl fmt::Display for WitnessStoreError {
 impl std::error::Error for WitnessStoreError {}
 
 /// A witness store of any kind.
-#[derive(Clone, Debug)]
-pub enum AnyWitnessStore {
-    FileShare(FileShare),
-    Cloud(Cloud),
-    Disk(SharedDisk),
-}
-
-impl AnyWitnessStore {
-    fn store(&mut self) -> &mut dyn WitnessStore {
-        match self {
-            AnyWitnessStore::FileShare(share) => share,
-            AnyWitnessStore::Cloud(cloud) => cloud,
-            AnyWitnessStore::Disk(disk) => disk,
-        }
-    }
-}
-
-impl WitnessStore for AnyWitnessStore {
-    fn read(&mut self) -> Result<Option<(u64, Record)>, WitnessStoreError> {
-        self.store().read()
-    }
-
-    fn write(&mut self, version: u64, before: Record, record: Record) -> Result<bool, WitnessStoreError> {
-        self.store().write(version, before, record)
-    }
-
-    fn advance(&mut self, committed: LogEnd) -> Result<(), WitnessStoreError> {
-        self.store().advance(committed)
-    }
-
-    fn check_exclusive_create(&mut self) -> Result<(), WitnessStoreError> {
-        self.store().check_exclusive_create()
-    }
-}
+pub type AnyWitnessStore = Box<dyn WitnessStore + Send>;
 
 /// Executes a request from the replicated log on the store, as far as this node can do so alone.
 pub fn execute(store: &mut dyn WitnessStore, request: WitnessRequest) -> Result<WitnessResponse, WitnessStoreError> {

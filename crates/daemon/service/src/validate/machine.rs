@@ -20,7 +20,6 @@ use std::io::{Result, Write};
 use std::net::{IpAddr, SocketAddr, ToSocketAddrs};
 use std::path::{Path, PathBuf};
 use std::time::{Duration, Instant};
-use witness::WitnessStore;
 
 /// Number of test syncs. The median counts, because a disk may be busy for a moment.
 const SYNC_SAMPLES: usize = 9;

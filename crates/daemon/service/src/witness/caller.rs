@@ -44,7 +44,7 @@ impl WitnessCaller {
     }
 
     fn execute(&self, mut store: AnyWitnessStore, call: WitnessCall) -> Result<WitnessResponse, WitnessStoreError> {
-        let answer = execute(&mut store, call.request)?;
+        let answer = execute(&mut *store, call.request)?;
         if call.request == WitnessRequest::Find && answer != WitnessResponse::Missing {
             let request = FindWitnessRequest { number: call.witness.storage, resource: String::new() };
             let (router, me) = (self.router.clone(), self.me);

@@ -10,7 +10,7 @@ use model::{NodeId, VoterId};
 use peer_proto::peer::FindWitnessRequest;
 use tokio::task::JoinSet;
 use tokio::time::timeout;
-use witness::{WitnessStore, WitnessStoreError};
+use witness::WitnessStoreError;
 
 impl WitnessStores {
     /// Checks that this node can read the record.

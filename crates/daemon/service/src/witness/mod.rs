@@ -64,16 +64,14 @@ impl WitnessStores {
     ) -> Result<AnyWitnessStore, WitnessStoreError> {
         let cluster = state.config().cluster.instance;
         match place {
-            Some(WitnessLocation::Directory(share)) => {
-                Ok(AnyWitnessStore::FileShare(FileShare::new(share, cluster, number)))
-            }
+            Some(WitnessLocation::Directory(share)) => Ok(Box::new(FileShare::new(share, cluster, number))),
             Some(WitnessLocation::Cloud(resource)) => {
-                self.cloud(self.bucket(state, resource)?, number, cluster).map(AnyWitnessStore::Cloud)
+                Ok(Box::new(self.cloud(self.bucket(state, resource)?, number, cluster)?))
             }
             Some(WitnessLocation::Disk(disk)) => {
                 let blocks = Arc::new(SubprocessBlocks { disk: disk.to_owned(), command: disk_command });
                 let owner = state.config().cluster.cluster_group.map_or_else(String::new, |group| group.to_string());
-                Ok(AnyWitnessStore::Disk(SharedDisk::new(blocks, &owner, cluster, number)))
+                Ok(Box::new(SharedDisk::new(blocks, &owner, cluster, number)))
             }
             None => Err(WitnessStoreError::new("this node does not know its location yet")),
         }
@@ -140,8 +138,7 @@ impl WitnessStores {
         /// No witness that votes has this number.
         const NUMBER: u32 = 0;
         let runtime = self.runtime.clone();
-        let check =
-            move || AnyWitnessStore::Cloud(Cloud::new(&bucket, cluster, NUMBER, runtime)?).check_exclusive_create();
+        let check = move || Cloud::new(&bucket, cluster, NUMBER, runtime)?.check_exclusive_create();
         self.call(NUMBER, check).await
     }
 }

@@ -11,7 +11,7 @@ use peer_proto::peer::FindWitnessRequest;
 use resource_schema::{CLOUD_WITNESS, FILE_SHARE_WITNESS, SHARE_PATH};
 use std::time::Duration;
 use tokio::time::{Instant, sleep};
-use witness::{AnyWitnessStore, WitnessStore, WitnessStoreError};
+use witness::{AnyWitnessStore, WitnessStoreError};
 
 /// How long to retry the confirmation: other nodes learn of the resource, and get the key to its secret, slightly
 /// later.
