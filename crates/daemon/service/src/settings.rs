@@ -121,22 +121,13 @@ mod keys_as_text {
 }
 
 /// Error from reading or parsing the settings file.
-#[derive(Debug)]
+#[derive(Debug, thiserror::Error)]
 pub enum SettingsError {
+    #[error("{0} cannot be read: {1}")]
     Read(PathBuf, std::io::Error),
+    #[error("{0} is not a node's settings: {1}")]
     Parse(PathBuf, String),
 }
-
-impl std::fmt::Display for SettingsError {
-    fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
-        match self {
-            SettingsError::Read(path, error) => write!(f, "{} cannot be read: {error}", path.display()),
-            SettingsError::Parse(path, error) => write!(f, "{} is not a node's settings: {error}", path.display()),
-        }
-    }
-}
-
-impl std::error::Error for SettingsError {}
 
 impl Settings {
     pub(crate) fn log_dir(&self) -> PathBuf {

@@ -17,7 +17,6 @@ pub use file_share::FileShare;
 pub use shared_disk::SharedDisk;
 
 use consensus::io::{LogEnd, Record, WitnessRequest, WitnessResponse};
-use std::fmt;
 
 /// Storage for a witness's record. Each call blocks for as long as the backend takes, so never call it on a thread that
 /// others wait for.
@@ -40,7 +39,8 @@ pub trait WitnessStore {
 }
 
 /// Error from a witness store. It may be unknown whether anything was written.
-#[derive(Debug)]
+#[derive(Debug, thiserror::Error)]
+#[error("{0}")]
 pub struct WitnessStoreError(String);
 
 impl WitnessStoreError {
@@ -48,15 +48,6 @@ impl WitnessStoreError {
         WitnessStoreError(text.into())
     }
 }
-
-/// Formats the error as one sentence.
-impl fmt::Display for WitnessStoreError {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        f.write_str(&self.0)
-    }
-}
-
-impl std::error::Error for WitnessStoreError {}
 
 /// A witness store of any kind.
 pub type AnyWitnessStore = Box<dyn WitnessStore + Send>;

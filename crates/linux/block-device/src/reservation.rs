@@ -8,7 +8,6 @@
 
 use crate::Key;
 use serde::{Deserialize, Serialize};
-use std::fmt;
 use std::io;
 
 #[cfg(test)]
@@ -27,32 +26,19 @@ pub struct ReservationState {
 }
 
 /// Error from a command sent to a disk.
-#[derive(Debug)]
+#[derive(Debug, thiserror::Error)]
 pub enum DeviceError {
     /// The key is not registered, or another key holds the reservation.
+    #[error("another node has reserved it")]
     Conflict,
     /// The disk does not support the command.
+    #[error("it does not support reservations")]
     Unsupported,
     /// The disk asks for the command to be repeated later, as while it moves to another controller.
+    #[error("{0}")]
     Busy(String),
-    Io(io::Error),
-}
-
-impl From<io::Error> for DeviceError {
-    fn from(error: io::Error) -> DeviceError {
-        DeviceError::Io(error)
-    }
-}
-
-impl fmt::Display for DeviceError {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        match self {
-            DeviceError::Conflict => f.write_str("another node has reserved it"),
-            DeviceError::Unsupported => f.write_str("it does not support reservations"),
-            DeviceError::Busy(why) => f.write_str(why),
-            DeviceError::Io(error) => error.fmt(f),
-        }
-    }
+    #[error(transparent)]
+    Io(#[from] io::Error),
 }
 
 /// The reservation commands of a disk.

@@ -3,10 +3,10 @@
 use hickory_proto::op::ResponseCode;
 use hickory_proto::rr::rdata::tsig::TsigError;
 use model::Win32Code;
-use std::fmt;
 
 /// An error message for the user, with the code that WSFC would return.
-#[derive(Clone, PartialEq, Eq, Debug)]
+#[derive(Clone, PartialEq, Eq, Debug, thiserror::Error)]
+#[error("{message}")]
 pub struct DnsError {
     pub code: Win32Code,
     pub message: String,
@@ -69,11 +69,3 @@ impl DnsError {
         DnsError { code, message }
     }
 }
-
-impl fmt::Display for DnsError {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        f.write_str(&self.message)
-    }
-}
-
-impl std::error::Error for DnsError {}

@@ -1,29 +1,38 @@
 //! Errors from operations on systemd services.
 
 use model::Win32Code;
-use std::fmt;
 
-#[derive(Clone, PartialEq, Eq, Debug)]
+#[derive(Clone, PartialEq, Eq, Debug, thiserror::Error)]
 pub enum UnitError {
     /// systemd is not running on this machine, or cannot be reached.
+    #[error("cannot reach systemd on this machine: {0}")]
     NoSystemd(String),
     /// No service with this name exists.
+    #[error("there is no service {0}")]
     Unknown(String),
     /// The service is masked and cannot be started.
+    #[error("{0} is masked, so it cannot be started")]
     Masked(String),
     /// The unit file or one of its drop-ins is invalid.
+    #[error("systemd cannot load the unit file of {0}: systemctl status {0}")]
     Unusable(String),
     /// Permission denied.
+    #[error("{0}: permission denied")]
     Denied(String),
     /// The service is not running after a start. `result` is the reason that systemd gives.
+    #[error("{service} is not running after it was started: {result}")]
     NotStarted { service: String, result: String },
     /// The service is still running after a stop. `result` is the reason that systemd gives.
+    #[error("{service} has not stopped: {result}")]
     NotStopped { service: String, result: String },
     /// systemd did not respond in time.
+    #[error("{0}: systemd did not respond in time")]
     TimedOut(String),
     /// Any other error from systemd or the bus.
+    #[error("{0}")]
     Refused(String),
     /// A drop-in cannot be written or removed.
+    #[error("a drop-in cannot be changed: {0}")]
     DropIn(String),
 }
 
@@ -74,29 +83,6 @@ impl UnitError {
         }
     }
 }
-
-impl fmt::Display for UnitError {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        match self {
-            UnitError::NoSystemd(why) => write!(f, "cannot reach systemd on this machine: {why}"),
-            UnitError::Unknown(service) => write!(f, "there is no service {service}"),
-            UnitError::Masked(service) => write!(f, "{service} is masked, so it cannot be started"),
-            UnitError::Unusable(service) => {
-                write!(f, "systemd cannot load the unit file of {service}: systemctl status {service}")
-            }
-            UnitError::Denied(what) => write!(f, "{what}: permission denied"),
-            UnitError::NotStarted { service, result } => {
-                write!(f, "{service} is not running after it was started: {result}")
-            }
-            UnitError::NotStopped { service, result } => write!(f, "{service} has not stopped: {result}"),
-            UnitError::TimedOut(what) => write!(f, "{what}: systemd did not respond in time"),
-            UnitError::Refused(why) => f.write_str(why),
-            UnitError::DropIn(why) => write!(f, "a drop-in cannot be changed: {why}"),
-        }
-    }
-}
-
-impl std::error::Error for UnitError {}
 
 #[cfg(test)]
 mod tests {
