@@ -22,52 +22,17 @@ const CHUNKS_BUFFERED: usize = 4;
 const READER_TIMEOUT: Duration = Duration::from_secs(60);
 
 /// The remaining part of a query result, built on demand.
-pub struct ChunkedList(Box<dyn ChunkSource>);
+pub struct ChunkedList(Box<NextChunk>);
 
-trait ChunkSource: Send {
-    /// Returns the next chunk of about `bytes` bytes, and whether more follow.
-    fn next(&mut self, published: &PublishedState, bytes: usize) -> (Found, bool);
-}
-
-/// Converts objects to views one at a time.
-struct LazyViews<I, See, Wrap> {
-    remaining: std::vec::IntoIter<I>,
-    to_view: See,
-    wrap: Wrap,
-}
-
-impl<I, V, See, Wrap> ChunkSource for LazyViews<I, See, Wrap>
-where
-    I: Send,
-    V: Message,
-    See: FnMut(&PublishedState, I) -> Option<V> + Send,
-    Wrap: Fn(Vec<V>) -> Found + Send,
-{
-    fn next(&mut self, published: &PublishedState, bytes: usize) -> (Found, bool) {
-        let (mut views, mut length) = (Vec::new(), 0);
-        while length < bytes {
-            let Some(next) = self.remaining.next() else { break };
-            if let Some(view) = (self.to_view)(published, next) {
-                length += view.encoded_len();
-                views.push(view);
-            }
-        }
-        ((self.wrap)(views), self.remaining.len() > 0)
-    }
-}
+/// Returns the next chunk of about the given number of bytes, and whether more follow.
+type NextChunk = dyn FnMut(&PublishedState, usize) -> (Found, bool) + Send;
 
 /// A result that is sent as a single chunk.
-struct SingleChunk(Option<Found>);
-
-impl ChunkSource for SingleChunk {
-    fn next(&mut self, _: &PublishedState, _: usize) -> (Found, bool) {
-        (self.0.take().unwrap_or_else(|| Found::Refusal((&super::unsupported_query()).into())), false)
-    }
-}
-
 impl From<Found> for ChunkedList {
     fn from(found: Found) -> ChunkedList {
-        ChunkedList(Box::new(SingleChunk(Some(found))))
+        let mut found = Some(found);
+        let exhausted = || Found::Refusal((&super::unsupported_query()).into());
+        ChunkedList(Box::new(move |_, _| (found.take().unwrap_or_else(exhausted), false)))
     }
 }
 
@@ -75,26 +40,29 @@ impl ChunkedList {
     /// `to_view` builds the view of one object from the queried state; `wrap` turns a chunk of views into a result.
     pub fn new<I: Send + 'static, V: Message + 'static>(
         objects: Vec<I>,
-        to_view: impl FnMut(&PublishedState, I) -> Option<V> + Send + 'static,
+        mut to_view: impl FnMut(&PublishedState, I) -> Option<V> + Send + 'static,
         wrap: impl Fn(Vec<V>) -> Found + Send + 'static,
     ) -> ChunkedList {
-        ChunkedList(Box::new(LazyViews { remaining: objects.into_iter(), to_view, wrap }))
-    }
-
-    /// Creates a list from views that are already built.
-    pub fn from_views<V: Message + 'static>(
-        views: Vec<V>,
-        wrap: impl Fn(Vec<V>) -> Found + Send + 'static,
-    ) -> ChunkedList {
-        ChunkedList::new(views, |_, view| Some(view), wrap)
+        let mut remaining = objects.into_iter();
+        ChunkedList(Box::new(move |published, bytes| {
+            let (mut views, mut length) = (Vec::new(), 0);
+            while length < bytes {
+                let Some(next) = remaining.next() else { break };
+                if let Some(view) = to_view(published, next) {
+                    length += view.encoded_len();
+                    views.push(view);
+                }
+            }
+            (wrap(views), remaining.len() > 0)
+        }))
     }
 
     pub fn into_result(mut self, published: &PublishedState) -> Found {
-        self.0.next(published, usize::MAX).0
+        self.0(published, usize::MAX).0
     }
 
     fn next_reply(&mut self, published: &PublishedState, freshness: wire::Freshness) -> wire::QueryReply {
-        let (found, more) = self.0.next(published, CHUNK_BYTES);
+        let (found, more) = self.0(published, CHUNK_BYTES);
         wire::QueryReply { more, ..super::reply(published, freshness, Ok(found)) }
     }
 }
@@ -179,17 +147,12 @@ mod tests {
         let (mut list, mut seen, mut more) = (new_list(), Vec::new(), true);
         while more {
             let chunk;
-            (chunk, more) = list.0.next(&published, 1_000);
+            (chunk, more) = list.0(&published, 1_000);
             let chunk = ids(chunk);
             assert!(!more || chunk.len() == 10, "{chunk:?}");
             seen.extend(chunk);
         }
         assert_eq!(seen, all);
-        assert!(
-            !ChunkedList::from_views(Vec::<wire::NodeView>::new(), |nodes| Found::Nodes(wire::NodeViews { nodes }))
-                .0
-                .next(&published, 1)
-                .1
-        );
+        assert!(!super::super::lists::nodes(Vec::new()).0(&published, 1).1);
     }
 }

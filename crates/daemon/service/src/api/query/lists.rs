@@ -13,7 +13,7 @@ use proto::history::change_to_wire;
 use wire::query_reply::Result as Found;
 
 pub fn nodes(nodes: Vec<wire::NodeView>) -> ChunkedList {
-    ChunkedList::from_views(nodes, wrap_nodes)
+    ChunkedList::new(nodes, |_, view| Some(view), wrap_nodes)
 }
 
 /// Lists the groups, sorted by name.
