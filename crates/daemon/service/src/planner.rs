@@ -1,6 +1,7 @@
 //! Runs plans (dry runs) off the threads that serve connections. The effects of losing each node are recomputed only
 //! when their inputs change.
 
+use crate::finding::finding;
 use crate::runtime::display::{group_name, node_name};
 use crate::system::clock::wall_time;
 use cluster_state::State;
@@ -61,21 +62,18 @@ pub fn failure_detection_ms(state: &State) -> u64 {
 
 /// Returns the findings for `quorate validate`. Groups with a single possible owner are reported separately.
 pub fn findings(state: &State, losses: &[NodeLoss]) -> Vec<Finding> {
-    let found = |severity: Severity, text: String, next: String| {
-        let (node, check) = (String::new(), "node loss".into());
-        Finding { node, check, severity: severity.into(), text, next }
-    };
+    let found = |severity, text: &str, next: &str| finding(severity, "", "node loss", text, next);
     let warnings: Vec<Finding> = losses
         .iter()
         .filter_map(|loss| Some((loss, describe_loss(state, loss)?)))
         .map(|(loss, text)| {
             let next = format!("quorate plan node-loss {}", shell_word(&node_name(state, loss.node)));
-            found(Severity::Warning, text, next)
+            found(Severity::Warning, &text, &next)
         })
         .collect();
     if warnings.is_empty() && losses.len() > 1 {
         let text = "every group with several possible owners survives the failure of any one node";
-        return vec![found(Severity::Passed, text.into(), String::new())];
+        return vec![found(Severity::Passed, text, "")];
     }
     warnings
 }

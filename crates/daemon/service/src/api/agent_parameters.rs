@@ -2,6 +2,7 @@
 //! subkey of `Agent` per parameter. The stored metadata is used to list private properties.
 
 use api::keys::{Object, PARAMETERS};
+use api::stored::text;
 use cluster_state::State;
 use cluster_state::command::{BatchStep, Command, PropertyChange, PropertyScope, ResourceCommand, ResourceTypeCommand};
 use model::fold::Folded;
@@ -91,13 +92,6 @@ fn type_of(state: &State, pending: &PendingResources, kind: ObjectKind, name: &s
         ObjectKind::ResourceType => state.resolve_type(name).ok()?.name.clone(),
         _ => return None,
     })
-}
-
-fn text<'a>(key: &'a Key, name: &str) -> &'a str {
-    match key.value(name) {
-        Some(Value::Sz(text)) => text,
-        _ => "",
-    }
 }
 
 /// Describes the optional properties of a resource or type, and merges the metadata of its agent's parameters.

@@ -45,7 +45,8 @@ use crate::witness::preflight::try_witness;
 use cluster_state::command::{ClusterCommand, Command};
 use cluster_state::outcome;
 use model::security::access::Rights;
-use model::{NodeId, Reason, Refusal, RequestId, Requester, Win32Code};
+use model::{Reason, Refusal, RequestId, Requester, Win32Code};
+use proto::answer::refusal_to_status;
 use proto::{DecodeError, client as wire};
 use std::pin::Pin;
 use std::sync::Arc;
@@ -61,8 +62,7 @@ type Streaming<T> = Pin<Box<dyn Stream<Item = Result<T, Status>> + Send>>;
 #[tonic::async_trait]
 impl wire::cluster_server::Cluster for ClientApi {
     async fn execute(&self, request: Request<wire::ExecuteRequest>) -> Reply<wire::ExecuteReply> {
-        let requester =
-            self.requester(&request, Rights::OPERATE).map_err(|refusal| proto::answer::refusal_to_status(&refusal))?;
+        let requester = self.requester(&request, Rights::OPERATE).map_err(|refusal| refusal_to_status(&refusal))?;
         let principal = principal_of(request.extensions());
         let result = self.execute_checked(request.into_inner(), &principal, requester).await;
         Ok(Response::new(proto::answer::answer_to_wire(&result)))
@@ -106,8 +106,7 @@ impl wire::cluster_server::Cluster for ClientApi {
         let path = request.into_inner().path;
         let notified = watch_stream::subscribe(self).await;
         // This state includes everything committed before the request, even if this node had not applied it yet.
-        let since =
-            self.router.read().await.map_err(|refusal| proto::answer::refusal_to_status(&refusal))?.state.index();
+        let since = self.router.read().await.map_err(|refusal| refusal_to_status(&refusal))?.state.index();
         Ok(Response::new(watch_stream::stream(notified, move |index, item| match item {
             WatchUpdate::Batch(batch) if index > since => proto::answer::batch_to_wire(&batch.below(&path), index),
             _ => None,
@@ -117,7 +116,7 @@ impl wire::cluster_server::Cluster for ClientApi {
     type BackupStream = Streaming<wire::BackupChunk>;
 
     async fn backup(&self, _: Request<wire::BackupRequest>) -> Reply<Self::BackupStream> {
-        let published = self.router.read().await.map_err(|refusal| proto::answer::refusal_to_status(&refusal))?;
+        let published = self.router.read().await.map_err(|refusal| refusal_to_status(&refusal))?;
         Ok(Response::new(backup::stream(published)))
     }
 
@@ -174,7 +173,7 @@ impl wire::cluster_server::Cluster for ClientApi {
 
     async fn resource_log(&self, request: Request<wire::ResourceLogRequest>) -> Reply<Self::ResourceLogStream> {
         let lines = resource_log::stream_all(&self.router, &self.logs, self.me(), request.into_inner());
-        lines.map(Response::new).map_err(|refusal| proto::answer::refusal_to_status(&refusal))
+        lines.map(Response::new).map_err(|refusal| refusal_to_status(&refusal))
     }
 
     async fn disks(&self, _: Request<wire::DisksRequest>) -> Reply<wire::DisksReply> {
@@ -203,7 +202,7 @@ impl wire::cluster_server::Cluster for ClientApi {
             let (id, reason) = (decode_request_id(&request.request_id)?, Reason::new(&request.reason));
             replicate::answer(self, model::Request { id, age_ms: 0, reason, requester }, &request.json).await
         };
-        let json = answer.await.map_err(|refusal| proto::answer::refusal_to_status(&refusal))?;
+        let json = answer.await.map_err(|refusal| refusal_to_status(&refusal))?;
         Ok(Response::new(wire::ReplicateReply { json: json.to_string().into() }))
     }
 
@@ -212,7 +211,7 @@ impl wire::cluster_server::Cluster for ClientApi {
         request: Request<wire::ControlResourceRequest>,
     ) -> Reply<wire::ControlResourceReply> {
         let reply = resource_control::dispatch(self, request.into_inner()).await;
-        reply.map(Response::new).map_err(|refusal| proto::answer::refusal_to_status(&refusal))
+        reply.map(Response::new).map_err(|refusal| refusal_to_status(&refusal))
     }
 
     async fn status(&self, request: Request<wire::StatusRequest>) -> Reply<wire::LocalStatus> {
@@ -251,8 +250,7 @@ impl wire::cluster_server::Cluster for ClientApi {
         request: Request<wire::ChangeMembershipRequest>,
     ) -> Reply<wire::ChangeMembershipReply> {
         use wire::change_membership_reply::Reply as Wire;
-        let requester =
-            self.requester(&request, Rights::CHANGE).map_err(|refusal| proto::answer::refusal_to_status(&refusal))?;
+        let requester = self.requester(&request, Rights::CHANGE).map_err(|refusal| refusal_to_status(&refusal))?;
         let reply = match self.change_nodes(request.into_inner(), requester).await {
             Ok(membership) => Wire::Changed(membership),
             Err(refusal) => Wire::Refusal((&refusal).into()),
@@ -323,7 +321,7 @@ impl ClientApi {
         let published = self.router.latest.get();
         let result = tokio::task::spawn_blocking(move || scan(&published.state)).await;
         let result = result.unwrap_or_else(|_| Err(router::shutting_down()));
-        result.map(Response::new).map_err(|refusal| proto::answer::refusal_to_status(&refusal))
+        result.map(Response::new).map_err(|refusal| refusal_to_status(&refusal))
     }
 
     /// Returns the state to read from. `consistency` is the raw value of the protobuf field.
@@ -348,7 +346,7 @@ impl ClientApi {
     }
 
     fn local_info(&self, freshness: wire::Freshness) -> LocalInfo<'_> {
-        LocalInfo { me: self.me(), freshness, lease_remaining_ms: self.lease_remaining_ms(), last_contact_ms: self }
+        LocalInfo { api: self, freshness }
     }
 
     fn lease_remaining_ms(&self) -> Option<u64> {
@@ -400,15 +398,9 @@ impl ClientApi {
                 name: node_name(&published.state, node),
                 address,
                 connected: self.router.links.is_up(node),
-                last_contact_ms: views::LastContact::last_contact_ms(self, node),
+                last_contact_ms: self.silence_ms(node),
             })
             .collect()
-    }
-}
-
-impl views::LastContact for ClientApi {
-    fn last_contact_ms(&self, node: NodeId) -> Option<u64> {
-        self.silence_ms(node)
     }
 }
 

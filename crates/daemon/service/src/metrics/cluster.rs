@@ -6,7 +6,7 @@ use super::text_format::TextEncoder;
 use crate::runtime::display::{group_name, node_name};
 use crate::runtime::published_state::PublishedState;
 use cluster_state::State;
-use model::{NodeId, NodeState, ResourceState, VoterId};
+use model::{NodeId, NodeState, ResourceState};
 use std::collections::BTreeMap;
 
 const WITNESS: &str = "witness";
@@ -47,12 +47,8 @@ pub fn write(text: &mut TextEncoder, published: &PublishedState, scope: MetricsS
 
 fn write_votes(text: &mut TextEncoder, published: &PublishedState) {
     let (state, voters) = (&published.state, &published.status.voters.voters);
-    let vote_owner = |voter: &VoterId| match voter.second_of() {
-        Some(of) => Some(of.node),
-        None => (!voter.is_extra()).then_some(voter.node),
-    };
     let mut votes: BTreeMap<Option<NodeId>, u32> = BTreeMap::new();
-    voters.iter().for_each(|voter| *votes.entry(vote_owner(voter)).or_default() += 1);
+    published.votes().for_each(|owner| *votes.entry(owner).or_default() += 1);
     text.add(&of::VOTES, |samples| {
         for (node, votes) in &votes {
             samples.add(&[&node.map_or(WITNESS.to_owned(), |node| node_name(state, node))], votes);

@@ -120,7 +120,10 @@ fn evaluate_single(published: &PublishedState, query: Query, local: &LocalInfo<'
         Query::Key(request) => Found::Key(key(state, &request.path)?),
         Query::Value(request) => Found::Value(value(state, &request.path, &request.name)?),
         Query::Events(request) => Found::Events(events(state, request)?),
-        Query::CanDepend(request) => possible(state.can_depend(&request.resource, &request.provider)?),
+        Query::CanDepend(request) => {
+            state.can_depend(&request.resource, &request.provider)?;
+            Found::Possible(wire::Everything {})
+        }
         Query::Check(request) => Found::Accepted(check(state, request)? as i32),
         Query::VoterLoss(request) => Found::QuorumKept(keeps_quorum(published, &request)?),
         Query::ReadBatch(request) => Found::ReadBatch(read_batch(state, request)?),
@@ -141,10 +144,6 @@ fn evaluate_single(published: &PublishedState, query: Query, local: &LocalInfo<'
         | Query::Changes(_)
         | Query::KeyTree(_) => return Err(unsupported_query()),
     })
-}
-
-fn possible((): ()) -> Found {
-    Found::Possible(wire::Everything {})
 }
 
 fn fault_domains(fault_domains: Vec<wire::FaultDomainView>) -> Found {

@@ -6,27 +6,22 @@ pub mod node_checks;
 pub(crate) mod placement;
 pub mod replicas;
 
+use crate::api_handle::ClientApi;
 use crate::runtime::display::{group_name, node_name, rfc3339};
 use crate::runtime::published_state::PublishedState;
 use cluster_state::config::{GroupConfig, GroupSetConfig, ResourceConfig, TypeConfig};
 use cluster_state::outcome::Event;
 use cluster_state::runtime::Readiness;
 use cluster_state::{AttemptsLeft, GroupCauses, State};
+use model::hive::Key;
 use model::{GroupSetId, NodeId, NodeState, Requester, ResourceId, WallTime};
 use proto::answer::object_kind_to_wire;
 use proto::client as wire;
 
 /// Node-local information that is not part of the published state.
 pub struct LocalInfo<'a> {
-    pub me: NodeId,
+    pub api: &'a ClientApi,
     pub freshness: wire::Freshness,
-    pub lease_remaining_ms: Option<u64>,
-    pub last_contact_ms: &'a dyn LastContact,
-}
-
-/// Source of the time since the last contact with another node, in milliseconds.
-pub trait LastContact {
-    fn last_contact_ms(&self, node: NodeId) -> Option<u64>;
 }
 
 pub fn cluster(published: &PublishedState) -> wire::ClusterView {
@@ -83,13 +78,13 @@ pub fn node(published: &PublishedState, id: NodeId, local: &LocalInfo<'_>) -> wi
         version: runtime.map(|runtime| runtime.version.clone()).unwrap_or_default(),
         is_leader: published.is_led_by(id),
         is_voter: status.voters.voters.iter().any(|voter| voter.node == id),
-        lease_remaining_ms: if id == local.me { local.lease_remaining_ms } else { None },
-        last_contact_ms: local.last_contact_ms.last_contact_ms(id),
+        lease_remaining_ms: if id == local.api.me() { local.api.lease_remaining_ms() } else { None },
+        last_contact_ms: local.api.silence_ms(id),
         groups: groups.map(|group| group_name(state, group)).collect(),
         storage: node.storage,
         lowest_version: node.versions.map(|versions| versions.lowest.to_string()).unwrap_or_default(),
         highest_version: node.versions.map(|versions| versions.highest.to_string()).unwrap_or_default(),
-        is_local: id == local.me,
+        is_local: id == local.api.me(),
         status_information: state.node_status_information(id),
         drain_status: drain.map_or(0, |drain| drain.status as u32),
         drain_target: drain.and_then(|drain| drain.target).map(|target| node_name(state, target)).unwrap_or_default(),
@@ -183,10 +178,6 @@ pub fn resource(state: &State, resource: &ResourceConfig) -> wire::ResourceView 
     let runtime = state.resource_runtime(resource.id);
     let group = state.group_runtime(resource.group);
     let owner = group.map(|group| group.owner);
-    let owners = match &resource.possible_owners {
-        Some(owners) => owners.clone(),
-        None => state.config().nodes.keys().copied().collect(),
-    };
     wire::ResourceView {
         id: resource.id.to_string(),
         name: resource.name.clone(),
@@ -200,7 +191,7 @@ pub fn resource(state: &State, resource: &ResourceConfig) -> wire::ResourceView 
         epoch: group.map_or(0, |group| group.epoch.0),
         persistent_state: u32::from(state.expected_online(resource.id)),
         dependencies: resource.dependencies.clone().map(|provider| resource_name(state, provider)).to_string(),
-        possible_owners: owners.iter().map(|node| node_name(state, *node)).collect(),
+        possible_owners: owner_names(state, resource.possible_owners.as_ref()),
         status_text: runtime.map(|runtime| runtime.status_string()).unwrap_or_default(),
         status_code: runtime.map_or(0, |runtime| runtime.shown_status_code()),
         restart_count: runtime.map_or(0, |runtime| runtime.restarts.len() as u32),
@@ -216,10 +207,6 @@ pub fn resource(state: &State, resource: &ResourceConfig) -> wire::ResourceView 
 
 pub fn resource_type(state: &State, kind: &TypeConfig) -> wire::ResourceTypeView {
     let config = state.config();
-    let owners = match &kind.possible_owners {
-        Some(owners) => owners.clone(),
-        None => config.nodes.keys().copied().collect(),
-    };
     let built_in = config.built_in_type(&kind.name);
     // Each resource refers to its type as configured, so the names need no case folding.
     let of_type = config.resources.values().filter(|resource| resource.of_type.name == kind.name);
@@ -229,13 +216,21 @@ pub fn resource_type(state: &State, kind: &TypeConfig) -> wire::ResourceTypeView
         dll_name: kind.dll_name.clone(),
         looks_alive_ms: kind.looks_alive_ms,
         is_alive_ms: kind.is_alive_ms,
-        possible_owners: owners.iter().map(|node| node_name(state, *node)).collect(),
+        possible_owners: owner_names(state, kind.possible_owners.as_ref()),
         resources: of_type.map(|resource| resource.name.clone()).collect(),
         resource_class: built_in.map_or(0, |built_in| built_in.class.number()),
         built_in: built_in.is_some(),
         resource_subclass: built_in.map_or(0, |built_in| built_in.subclass),
         characteristics: kind.characteristics,
         required_class: built_in.and_then(|built_in| built_in.required_class).map(|class| class.number()),
+    }
+}
+
+/// Returns the names of the possible owners; without a list, every node is one.
+fn owner_names<'a>(state: &State, listed: Option<impl IntoIterator<Item = &'a NodeId>>) -> Vec<String> {
+    match listed {
+        Some(owners) => owners.into_iter().map(|node| node_name(state, *node)).collect(),
+        None => state.config().nodes.values().map(|node| node.name.clone()).collect(),
     }
 }
 
@@ -276,6 +271,10 @@ fn group_set_name(state: &State, set: GroupSetId) -> String {
 
 fn resource_name(state: &State, resource: ResourceId) -> String {
     state.config().resources.get(&resource).map_or_else(|| resource.to_string(), |resource| resource.name.clone())
+}
+
+fn text(key: Option<&Key>, name: &str) -> String {
+    key.map_or("", |key| api::stored::text(key, name)).into()
 }
 
 fn is_up(state: &State, node: NodeId) -> bool {

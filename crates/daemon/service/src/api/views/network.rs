@@ -1,8 +1,8 @@
 //! Client views of networks and network interfaces.
 
+use super::text;
 use cluster_state::State;
 use cluster_state::config::{NetInterfaceConfig, NetworkConfig};
-use model::hive::Key;
 use model::{Value, fold};
 use proto::client as wire;
 
@@ -40,7 +40,7 @@ pub fn interfaces(state: &State) -> Vec<wire::NetworkInterfaceView> {
 pub fn interface_view(state: &State, interface: &NetInterfaceConfig) -> wire::NetworkInterfaceView {
     let key = state.hive().key(&format!("NetworkInterfaces\\{}", interface.id));
     let config = state.config();
-    let addresses = ["IPv4Addresses", "IPv6Addresses"].iter().flat_map(|name| list(key, name));
+    let addresses = ["IPv4Addresses", "IPv6Addresses"].iter().filter_map(|name| api::stored::list(key?, name));
     wire::NetworkInterfaceView {
         id: interface.id.to_string(),
         name: interface.name.clone(),
@@ -51,22 +51,8 @@ pub fn interface_view(state: &State, interface: &NetInterfaceConfig) -> wire::Ne
         network_id: interface.network.to_string(),
         adapter: interface.adapter.clone(),
         adapter_id: text(key, "AdapterId"),
-        addresses: addresses.collect(),
+        addresses: addresses.flatten().cloned().collect(),
         dhcp: key.and_then(|key| key.value("DhcpEnabled")) == Some(&Value::Dword(1)),
         description: text(key, "Description"),
-    }
-}
-
-fn text(key: Option<&Key>, name: &str) -> String {
-    match key.and_then(|key| key.value(name)) {
-        Some(Value::Sz(text)) => text.clone(),
-        _ => String::new(),
-    }
-}
-
-fn list(key: Option<&Key>, name: &str) -> Vec<String> {
-    match key.and_then(|key| key.value(name)) {
-        Some(Value::MultiSz(list)) => list.clone(),
-        _ => Vec::new(),
     }
 }

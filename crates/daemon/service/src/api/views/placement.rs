@@ -1,23 +1,20 @@
 //! Client views of affinity rules and fault domains.
 
+use super::text;
+use crate::runtime::display::group_name;
 use cluster_state::State;
 use cluster_state::config::{AffinityRuleConfig, FaultDomainConfig, NodeConfig};
-use model::hive::Key;
-use model::{AffinityType, FaultDomainId, FaultDomainType, Refusal, Value, fold};
+use model::{AffinityType, FaultDomainId, FaultDomainType, Refusal, fold};
 use proto::client as wire;
 
 pub fn affinity_rule(state: &State, rule: &AffinityRuleConfig) -> wire::AffinityRuleView {
-    let names = rule
-        .groups
-        .iter()
-        .map(|group| state.config().groups.get(group).map_or_else(|| group.to_string(), |group| group.name.clone()));
     wire::AffinityRuleView {
         name: rule.name.clone(),
         id: rule.id.to_string(),
         rule_type: rule.kind.map_or(0, AffinityType::number),
         kind: rule.kind.map(|kind| kind.to_string()).unwrap_or_default(),
         enabled: rule.enabled,
-        groups: names.collect(),
+        groups: rule.groups.iter().map(|group| group_name(state, *group)).collect(),
         violation: state.violation(rule).map(|words| words.to_string()).unwrap_or_default(),
     }
 }
@@ -77,11 +74,4 @@ fn node_view(state: &State, node: &NodeConfig) -> wire::FaultDomainView {
 fn name_of(state: &State, domain: Option<FaultDomainId>) -> String {
     let domain = domain.and_then(|domain| state.config().fault_domains.get(&domain));
     domain.map(|domain| domain.name.clone()).unwrap_or_default()
-}
-
-fn text(key: Option<&Key>, name: &str) -> String {
-    match key.and_then(|key| key.value(name)) {
-        Some(Value::Sz(text)) => text.clone(),
-        _ => String::new(),
-    }
 }
