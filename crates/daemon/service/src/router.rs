@@ -7,10 +7,10 @@ use crate::runtime::event::{Event, EventSender};
 use crate::runtime::instruments::COMMIT_LATENCY;
 use crate::runtime::published_state::{PublishedState, StateReader};
 use crate::system::clock::boot_time;
-use cluster_state::command::LogCommand;
+use cluster_state::command::{BatchStep, Command, LogCommand, RegistryCommand};
 use cluster_state::outcome::Reply;
 use consensus::io::Role;
-use model::{Refusal, Request, Win32Code};
+use model::{Refusal, Request, Value, Win32Code};
 use node::ClientResponse;
 use peer_proto::forward::Forwarded;
 use std::sync::Arc;
@@ -71,10 +71,30 @@ impl Router {
         }
     }
 
+    /// Executes a command of the service itself, which no client has requested.
+    pub async fn submit(&self, command: impl Into<LogCommand>) -> Result<(), Refusal> {
+        self.execute(new_request_id().into(), command.into()).await.map(drop)
+    }
+
+    /// Changes the cluster database in one batch, whose paths start at the root.
+    pub async fn batch(&self, steps: Vec<BatchStep>) -> Result<(), Refusal> {
+        self.submit(Command::Registry(RegistryCommand::Batch { root: String::new(), steps })).await
+    }
+
+    /// Sets a value in the key `path`, provided that it is still `old`.
+    pub async fn replace_value(&self, path: &str, name: &str, old: Option<Value>, value: Value) -> Result<(), Refusal> {
+        let unchanged = match old {
+            Some(value) => BatchStep::ValueEquals { name: name.into(), value },
+            None => BatchStep::ValueNotExists { name: name.into() },
+        };
+        let set = BatchStep::SetValue { name: name.into(), value };
+        self.batch(vec![BatchStep::CreateKey { path: path.into() }, unchanged, set]).await
+    }
+
     /// Executes a command that tells the cluster what this node has observed. Nobody waits for its answer, so a refusal
     /// is logged; the caller reports again if the state still lacks it.
     pub async fn report(&self, command: impl Into<LogCommand>) {
-        if let Err(refusal) = self.execute(new_request_id().into(), command.into()).await {
+        if let Err(refusal) = self.submit(command).await {
             tracing::warn!(reason = %refusal.message, "the cluster has not taken a report of this node");
         }
     }

@@ -2,14 +2,13 @@
 //! stopped.
 
 use crate::api_handle::ClientApi;
-use crate::peers::new_request_id;
 use crate::router::Router;
 use api::alert::{
     ALERTS, Alert, DELIVERIES, DELIVERY_LOG_MAX, Delivery, FAULT_PROVIDER, LOG, SENDER, TEST, TOLD, deliveries_path,
     fault_id, path,
 };
 use cluster_state::State;
-use cluster_state::command::{BatchStep, ClusterCommand, Command, RegistryCommand};
+use cluster_state::command::{BatchStep, ClusterCommand, Command};
 use model::health::HealthFault;
 use model::{Refusal, Value, WallTime, fold};
 
@@ -86,7 +85,7 @@ pub async fn record_delivery(router: &Router, name: &str, delivery: &Delivery) -
         BatchStep::SetValue { name: LOG.into(), value: Value::MultiSz(lines) },
         progress,
     ];
-    batch(router, steps).await?;
+    router.batch(steps).await?;
     if delivery.event > 0 {
         update_health_fault(router, &published.state, name, delivery).await?;
     }
@@ -107,7 +106,7 @@ async fn update_health_fault(router: &Router, state: &State, name: &str, deliver
             ClusterCommand::AddHealthFault(HealthFault { id, description, provider, ..HealthFault::default() })
         }
     };
-    execute(router, Command::Cluster(command)).await
+    router.submit(Command::Cluster(command)).await
 }
 
 /// Tries to become the only service that sends alerts. A former leader may still have a delivery in flight, and
@@ -123,13 +122,7 @@ pub async fn acquire_sender_lock(api: &ClientApi, state: &State) -> bool {
         Some(Value::Sz(holder)) if active(holder) => return false,
         _ => {}
     }
-    let name = SENDER.to_owned();
-    let unchanged = match current.cloned() {
-        Some(value) => BatchStep::ValueEquals { name: name.clone(), value },
-        None => BatchStep::ValueNotExists { name: name.clone() },
-    };
-    let set = BatchStep::SetValue { name, value: Value::Sz(me) };
-    batch(&api.router, vec![BatchStep::CreateKey { path: DELIVERIES.into() }, unchanged, set]).await.is_ok()
+    api.router.replace_value(DELIVERIES, SENDER, current.cloned(), Value::Sz(me)).await.is_ok()
 }
 
 pub async fn release_sender_lock(api: &ClientApi, state: &State) {
@@ -139,15 +132,7 @@ pub async fn release_sender_lock(api: &ClientApi, state: &State) {
     }
     let is_mine = BatchStep::ValueEquals { name: name.clone(), value };
     let steps = vec![BatchStep::CreateKey { path: DELIVERIES.into() }, is_mine, BatchStep::DeleteValue { name }];
-    if let Err(refusal) = batch(&api.router, steps).await {
+    if let Err(refusal) = api.router.batch(steps).await {
         tracing::debug!(%refusal, "could not release the lock for sending alerts; retrying");
     }
-}
-
-async fn batch(router: &Router, steps: Vec<BatchStep>) -> Result<(), Refusal> {
-    execute(router, Command::Registry(RegistryCommand::Batch { root: String::new(), steps })).await
-}
-
-async fn execute(router: &Router, command: Command) -> Result<(), Refusal> {
-    router.execute(new_request_id().into(), command.into()).await.map(drop)
 }

@@ -2,7 +2,6 @@
 
 use super::{decode_request_id, unsupported_request};
 use crate::api_handle::ClientApi;
-use crate::peers::new_request_id;
 use crate::runtime::published_state::PublishedState;
 use bytes::Bytes;
 use cluster_state::State;
@@ -38,9 +37,7 @@ impl ClientApi {
         // one.
         let node = after.state.resolve_node(&name)?;
         if let Some(keys) = keys {
-            self.router
-                .execute(new_request_id().into(), LogCommand::Vault(VaultCommand::NodeKeys { node, keys, pass: None }))
-                .await?;
+            self.router.submit(LogCommand::Vault(VaultCommand::NodeKeys { node, keys, pass: None })).await?;
             self.vault.wait_for_distribution().await;
             after = self.router.read_after_change().await?;
         }

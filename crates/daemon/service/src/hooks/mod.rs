@@ -7,7 +7,6 @@ mod command;
 mod role;
 
 use crate::api_handle::ClientApi;
-use crate::peers::new_request_id;
 use crate::runtime::published_state::PublishedState;
 use crate::system::clock::boot_time;
 use api::keys::GROUPS;
@@ -211,7 +210,5 @@ async fn run_hook(api: ClientApi, group: GroupId, Notified { role, hooks, .. }: 
     tracing::warn!(group = hooks.group, "the {role} hook failed: {error}");
     let failure = HookFailure { node: api.me(), group, role: role.into(), reason: error.to_string() };
     // Without quorum, only the log above has the failure.
-    tokio::spawn(async move {
-        api.router.execute(new_request_id().into(), MemberCommand::HookFailed(failure).into()).await
-    });
+    tokio::spawn(async move { api.router.submit(MemberCommand::HookFailed(failure)).await });
 }

@@ -3,7 +3,6 @@
 
 use super::dns_server::{self, NameServerError};
 use crate::api_handle::ClientApi;
-use crate::peers::new_request_id;
 use crate::runtime::published_state::StateReader;
 use ::api::keys;
 use cluster_state::State;
@@ -89,7 +88,7 @@ async fn remove_all(api: &ClientApi, state: &State) -> Result<(), CleanupError> 
         }
         let (path, name) = (keys::DELETED_NAMES.to_owned(), resource.to_owned());
         let forget = Command::Registry(RegistryCommand::DeleteValue { path, name, must_exist: false });
-        api.router.execute(new_request_id().into(), forget.into()).await?;
+        api.router.submit(forget).await?;
     }
     result
 }

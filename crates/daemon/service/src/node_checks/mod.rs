@@ -6,7 +6,6 @@ mod hysteresis;
 mod probe;
 
 use crate::api_handle::ClientApi;
-use crate::peers::new_request_id;
 use crate::runtime::key_watcher::KeyWatcher;
 use crate::runtime::published_state::PublishedState;
 use api::node_check::{NODE_CHECKS, NodeCheck, REASON_CHARS_MAX};
@@ -159,7 +158,7 @@ async fn report(api: &ClientApi, results: Vec<(String, Option<String>)>) {
             .iter()
             .any(|(name, failure)| !state.has_node_check(name) || is_stored(api, state, name, failure.is_some()))
     };
-    if api.router.execute(new_request_id().into(), MemberCommand::CheckResults(report).into()).await.is_ok() {
+    if api.router.submit(MemberCommand::CheckResults(report)).await.is_ok() {
         let applied = async { while !is_applied(&latest.get().state) && latest.changed().await {} };
         let _ = timeout(REPORT_TIMEOUT, applied).await;
     }

@@ -4,7 +4,6 @@
 mod job;
 
 use crate::api_handle::ClientApi;
-use crate::peers::new_request_id;
 use crate::runtime::published_state::PublishedState;
 use api::rolling_update::{KEY, UpdateRun, UpdateStep};
 use cluster_state::State;
@@ -41,8 +40,7 @@ pub async fn watch(api: ClientApi) {
         }
         let Some(outcome) = perform_step(&api, &published, &run, step_seen.1.elapsed()).await else { continue };
         let report = UpdateStepReport { node: api.me(), incarnation: api.incarnation, revision: run.revision, outcome };
-        let command = MemberCommand::UpdateStep(report).into();
-        if let Err(refusal) = api.router.execute(new_request_id().into(), command).await {
+        if let Err(refusal) = api.router.submit(MemberCommand::UpdateStep(report)).await {
             tracing::debug!(%refusal, "the update cannot continue now; retrying");
         }
     }

@@ -5,7 +5,6 @@ mod disks;
 mod domains;
 
 use crate::api_handle::ClientApi;
-use crate::peers::new_request_id;
 use cluster_state::State;
 use cluster_state::command::{Description, MemberCommand};
 use cluster_state::config::Config;
@@ -61,8 +60,7 @@ async fn store(api: &ClientApi, resource: ResourceId, attempt: Attempt, lists: &
     let properties = lists.iter().map(|(name, items)| ((*name).into(), Value::MultiSz(items.clone()))).collect();
     let description = Description { resource, attempt, text: String::new(), code: KEEP_STATUS, properties };
     let command = MemberCommand::Described { node: api.me(), incarnation: api.incarnation, description };
-    api.router.execute(new_request_id().into(), command.into()).await.is_ok()
-        && api.router.read().await.is_ok_and(|now| is_stored(&now.state))
+    api.router.submit(command).await.is_ok() && api.router.read().await.is_ok_and(|now| is_stored(&now.state))
 }
 
 /// Deletes the record of a resource that is not online, and returns whether it did.

@@ -1,7 +1,6 @@
 //! Has this node's resource host promote, demote and notify promotable agents, and reports each result.
 
 use crate::api_handle::ClientApi;
-use crate::peers::new_request_id;
 use cluster_state::State;
 use cluster_state::command::{MemberCommand, ReplicaCommand};
 use model::{Attempt, ResourceId, Win32Code};
@@ -69,7 +68,7 @@ async fn run(api: ClientApi, resource: ResourceId, attempt: Attempt, call: Agent
         attempt,
         change: Change::StepDone { step: call.step.id, error },
     });
-    while api.router.execute(new_request_id().into(), command.clone().into()).await.is_err() {
+    while api.router.submit(command.clone()).await.is_err() {
         sleep(POLL_INTERVAL).await;
     }
 }

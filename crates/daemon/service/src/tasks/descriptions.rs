@@ -1,7 +1,6 @@
 //! Forwards the resource host's descriptions of online resources (status text and facts) to the cluster state.
 
 use crate::api_handle::ClientApi;
-use crate::peers::new_request_id;
 use cluster_state::State;
 use cluster_state::command::{Description, MemberCommand};
 use host_proto::host::Described;
@@ -40,7 +39,7 @@ pub async fn submit(api: ClientApi, mut update: mpsc::UnboundedReceiver<Describe
         for update in ready.by_ref() {
             let (node, incarnation, description) = (api.me(), api.incarnation, update.clone());
             let command = MemberCommand::Described { node, incarnation, description };
-            if api.router.execute(new_request_id().into(), command.into()).await.is_err() {
+            if api.router.submit(command).await.is_err() {
                 pending.insert(update.resource, update);
                 sleep(RETRY_DELAY).await;
                 break;

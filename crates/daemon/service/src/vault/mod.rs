@@ -11,7 +11,6 @@ mod references;
 
 pub use references::{no_such_secret, refuse_in_command_line};
 
-use crate::peers::new_request_id;
 use crate::router::Router;
 use crate::secrets::NodeSecret;
 use crate::secrets::crypto::{self, Container, Key, WrapContext};
@@ -126,7 +125,7 @@ impl Vault {
                 let key = self.key(state, generation)?;
                 let Some(wrap) = crypto::wrap(&key, &public, self.context(generation, node)) else { continue };
                 let wrap = Bytes::copy_from_slice(&wrap);
-                self.execute(VaultCommand::Wrap { generation, node, public, wrap }).await?;
+                self.router.submit(LogCommand::Vault(VaultCommand::Wrap { generation, node, public, wrap })).await?;
             }
         }
         Ok(())
@@ -138,7 +137,7 @@ impl Vault {
         if state.node_keys(node) == Some(keys) && state.node_pass(node) == pass {
             return Ok(false);
         }
-        self.execute(VaultCommand::NodeKeys { node, keys, pass }).await?;
+        self.router.submit(LogCommand::Vault(VaultCommand::NodeKeys { node, keys, pass })).await?;
         Ok(true)
     }
 
@@ -223,7 +222,7 @@ impl Vault {
                 Some((*node, Bytes::copy_from_slice(&wrap)))
             });
             let wraps = wraps.collect();
-            match self.execute(VaultCommand::Generation { generation, wraps }).await {
+            match self.router.submit(LogCommand::Vault(VaultCommand::Generation { generation, wraps })).await {
                 Ok(()) => return Ok(()),
                 Err(refusal) => refused = Some(refusal),
             }
@@ -253,10 +252,6 @@ impl Vault {
 
     fn context(&self, generation: u32, node: NodeId) -> WrapContext {
         WrapContext { instance: self.instance, generation, node: node.0 }
-    }
-
-    async fn execute(&self, command: VaultCommand) -> Result<(), Refusal> {
-        self.router.execute(new_request_id().into(), LogCommand::Vault(command)).await.map(|_| ())
     }
 }
 

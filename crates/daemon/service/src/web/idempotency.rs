@@ -4,11 +4,10 @@
 //! record is named and encrypted with keys that are derived from the request's token.
 
 use super::response::{HttpError, json_response};
-use crate::peers::new_request_id;
 use crate::router::Router;
 use crate::secrets::random;
 use crate::system::clock::wall_time;
-use api::command::{BatchStep, Command, RegistryCommand};
+use api::command::BatchStep;
 use api::https::IDEMPOTENCY_KEYS;
 use axum::body::{Body, Bytes, to_bytes};
 use axum::http::header::AUTHORIZATION;
@@ -72,7 +71,7 @@ impl Key {
             }
             let (head, body) = handler.await.into_parts();
             let body = to_bytes(body, usize::MAX).await.map_err(|_| outcome_unknown())?;
-            if let Err(refusal) = execute(&router, self.steps_to_record(head.status, &body)).await {
+            if let Err(refusal) = router.batch(self.steps_to_record(head.status, &body)).await {
                 tracing::warn!("the response for an idempotency key was not recorded: {}", refusal.message);
             }
             Ok(Response::from_parts(head, Body::from(body)))
@@ -97,7 +96,7 @@ impl Key {
                 BatchStep::CreateKey { path: self.path.clone() },
                 BatchStep::SetValue { name: FINGERPRINT.into(), value: self.fingerprint.clone() },
             ]);
-            match execute(router, steps).await {
+            match router.batch(steps).await {
                 Err(refusal) if refusal.code == Win32Code::ERROR_CLUSTER_DATABASE_UPDATE_CONDITION_FAILED => {}
                 result => return result.map(|()| None).map_err(unavailable),
             }
@@ -168,11 +167,6 @@ fn steps_to_prune(all: &hive::Key, now_ms: u64) -> Vec<BatchStep> {
     let excess = (records.len() + 1).saturating_sub(RECORDS_MAX);
     let paths = records[..expired.max(excess)].iter().map(|record| join(IDEMPOTENCY_KEYS, record.name()));
     paths.flat_map(|path| [BatchStep::KeyExists { path: path.clone() }, BatchStep::DeleteKey { path }]).collect()
-}
-
-async fn execute(router: &Router, steps: Vec<BatchStep>) -> Result<(), Refusal> {
-    let batch = Command::Registry(RegistryCommand::Batch { root: String::new(), steps });
-    router.execute(new_request_id().into(), batch.into()).await.map(drop)
 }
 
 fn invalid(status: StatusCode, message: String) -> HttpError {

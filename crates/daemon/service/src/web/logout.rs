@@ -2,13 +2,11 @@
 
 use super::auth::WebSession;
 use super::response::HttpError;
-use crate::peers::new_request_id;
 use crate::router::Router;
 use crate::system::clock::wall_time;
 use api::https::LOGOUTS;
 use axum::Extension;
 use axum::http::StatusCode;
-use cluster_state::command::{BatchStep, Command, RegistryCommand};
 use model::{Hive, Refusal, Value, Win32Code};
 
 /// A reader must not be able to fill the database. Beyond this number, all older logins of the account end too.
@@ -35,16 +33,8 @@ impl Login {
         ended.push(self.expires_ms);
         ended.sort_unstable();
         ended.drain(..ended.len().saturating_sub(LOGOUTS_PER_ACCOUNT));
-        let name = self.account.clone();
-        let is_unchanged = match stored {
-            Some(value) => BatchStep::ValueEquals { name: name.clone(), value },
-            None => BatchStep::ValueNotExists { name: name.clone() },
-        };
         let value = Value::MultiSz(ended.iter().map(u64::to_string).collect());
-        let steps =
-            vec![BatchStep::CreateKey { path: LOGOUTS.into() }, is_unchanged, BatchStep::SetValue { name, value }];
-        let batch = Command::Registry(RegistryCommand::Batch { root: String::new(), steps });
-        router.execute(new_request_id().into(), batch.into()).await?;
+        router.replace_value(LOGOUTS, &self.account, stored, value).await?;
         // This node has to know before it answers.
         router.read().await.map(drop)
     }

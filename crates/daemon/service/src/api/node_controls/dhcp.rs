@@ -2,7 +2,6 @@
 
 use super::Answer;
 use crate::api_handle::ClientApi;
-use crate::peers::new_request_id;
 use cluster_state::State;
 use cluster_state::command::{Description, MemberCommand};
 use ip_address::Interfaces;
@@ -28,7 +27,7 @@ pub(super) async fn release_lease(api: &ClientApi, state: &State, resource: Reso
     let properties = texts.into_iter().chain(times).collect();
     let description = Description { resource, attempt, text: String::new(), code: 0, properties };
     let command = MemberCommand::Described { node: api.me(), incarnation: api.incarnation, description };
-    api.router.execute(new_request_id().into(), command.into()).await.map_err(|refusal| refusal.code)?;
+    api.router.submit(command).await.map_err(|refusal| refusal.code)?;
     let has_restarted =
         |state: &State| state.resource_runtime(resource).is_none_or(|runtime| runtime.attempt != attempt);
     // The leader acknowledges a description before it is applied.
