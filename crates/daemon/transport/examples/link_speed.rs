@@ -3,6 +3,7 @@
 use model::{Guid, NodeId, Request, VoterId};
 use peer_proto::forward::Forwarded;
 use peer_proto::message::Message;
+use tonic::service::Routes;
 
 use std::collections::BTreeMap;
 use std::sync::Arc;
@@ -50,7 +51,7 @@ async fn node(me: u32) -> (String, mpsc::UnboundedReceiver<Message>) {
     let address = listener.local_addr().expect("bound").to_string();
     let (sender, messages) = mpsc::unbounded_channel();
     let service = PeerService::new(voter(me), CLUSTER, trust(me), Arc::new(ChannelHandler { messages: sender }));
-    tokio::spawn(serve(listener, service, std::future::pending()));
+    tokio::spawn(serve(listener, service, Routes::default(), std::future::pending()));
     (address, messages)
 }
 

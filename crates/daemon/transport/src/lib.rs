@@ -24,7 +24,7 @@ mod trust;
 pub use connection_limits::{ConnectionLimiter, ConnectionPermit, LimitedStream};
 pub use incoming::{FIRST_BYTE_TIMEOUT, incoming};
 pub use links::{Addresses, LinkEvent, Links, LinksConfig};
-pub use service::{MachineResponses, PeerHandler, PeerService, ResourceLog, VolumeResponses, serve, serve_with};
+pub use service::{MachineResponses, PeerHandler, PeerService, ResourceLog, VolumeResponses, serve};
 pub use trust::{Keyring, Trust};
 
 use std::net::IpAddr;

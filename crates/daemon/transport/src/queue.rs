@@ -41,11 +41,7 @@ impl Queue {
         inner.bytes += size(&message);
         inner.messages.push_back(message);
         inner.drop_oldest();
-        let reader = inner.reader.take();
-        drop(inner);
-        if let Some(reader) = reader {
-            reader.wake();
-        }
+        unlock_and_wake(inner);
     }
 
     /// Returns the message stream for a new connection, and ends all earlier streams.
@@ -54,11 +50,7 @@ impl Queue {
         inner.connection += 1;
         inner.connected = true;
         let outgoing = Outgoing { queue: self.clone(), connection: inner.connection };
-        let reader = inner.reader.take();
-        drop(inner);
-        if let Some(reader) = reader {
-            reader.wake();
-        }
+        unlock_and_wake(inner);
         outgoing
     }
 
@@ -67,11 +59,7 @@ impl Queue {
         inner.connection += 1;
         inner.connected = false;
         inner.drop_oldest();
-        let reader = inner.reader.take();
-        drop(inner);
-        if let Some(reader) = reader {
-            reader.wake();
-        }
+        unlock_and_wake(inner);
     }
 
     /// Returns the number of messages dropped since the last call.
@@ -94,6 +82,14 @@ impl Inner {
                 self.dropped += 1;
             }
         }
+    }
+}
+
+fn unlock_and_wake(mut inner: MutexGuard<'_, Inner>) {
+    let reader = inner.reader.take();
+    drop(inner);
+    if let Some(reader) = reader {
+        reader.wake();
     }
 }
 

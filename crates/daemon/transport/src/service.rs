@@ -381,17 +381,8 @@ fn introductions(nodes: &BTreeMap<VoterId, Option<PublicKey>>) -> Introductions 
     Introductions { nodes: known.collect() }
 }
 
-/// Serves peers on `listener` until `shutdown` completes, then closes their links and returns.
+/// Serves peers and `extra_services` on `listener` until `shutdown` completes, then closes their links and returns.
 pub async fn serve(
-    listener: TcpListener,
-    service: PeerService,
-    shutdown: impl Future<Output = ()>,
-) -> Result<(), tonic::transport::Error> {
-    serve_with(listener, service, Routes::default(), shutdown).await
-}
-
-/// Like [`serve`], with additional services on the same port.
-pub async fn serve_with(
     listener: TcpListener,
     mut service: PeerService,
     extra_services: Routes,

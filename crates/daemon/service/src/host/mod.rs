@@ -2,7 +2,6 @@
 //! crash.
 
 pub(crate) mod controls;
-pub(crate) mod descriptions;
 mod reader;
 pub(crate) mod resource_log;
 mod stop_cause;
@@ -14,7 +13,6 @@ use crate::runtime::log_writer::spawn_thread;
 use bytes::Bytes;
 use cluster_state::State;
 use controls::HostControls;
-use descriptions::DescriptionSender;
 use host_proto::host as wire;
 use host_proto::{attempts_to_wire, start_to_wire};
 use model::{BootTime, Guid, Incarnation, NodeId, ResourceId};
@@ -54,7 +52,7 @@ pub struct HostSettings {
     pub socket: PathBuf,
     pub logs: ResourceLogs,
     pub controls: HostControls,
-    pub descriptions: DescriptionSender,
+    pub descriptions: mpsc::UnboundedSender<wire::Described>,
 }
 
 /// Process id of the current host, for status displays; 0 if there is none.

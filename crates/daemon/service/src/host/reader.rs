@@ -2,7 +2,6 @@
 
 use super::PauseReading;
 use super::controls::HostControls;
-use super::descriptions::DescriptionSender;
 use super::resource_log::ResourceLogs;
 use crate::runtime::event::{Event, EventSender};
 use bytes::Bytes;
@@ -25,7 +24,7 @@ pub(super) struct ReaderContext {
     pub(super) protocol: Arc<AtomicU32>,
     pub(super) logs: ResourceLogs,
     pub(super) controls: HostControls,
-    pub(super) descriptions: DescriptionSender,
+    pub(super) descriptions: mpsc::UnboundedSender<wire::Described>,
     /// Dropped when the host is gone and all of its messages have been read.
     pub(super) _reader_done: std::sync::mpsc::Sender<()>,
 }
@@ -94,7 +93,8 @@ fn handle_message(message: FromHost, context: &ReaderContext) {
         FromHost::Log(line) => log(&line, &context.logs),
         FromHost::LeaseCut(cut) => events.send(Event::LeaseCut(BootTime(cut.until_ns))),
         FromHost::Controlled(response) => context.controls.complete(response),
-        FromHost::Described(description) => context.descriptions.send(description),
+        // Fails only when the service is stopping.
+        FromHost::Described(description) => drop(context.descriptions.send(description)),
         FromHost::Finished(last) => {
             let Some(Ok(signed)) = last.released.map(released::from_message) else {
                 return events.send(Event::Fatal("the resource host finished without a valid release message".into()));

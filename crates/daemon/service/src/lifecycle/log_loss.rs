@@ -19,10 +19,8 @@ pub(crate) fn mark_file(settings: &Path) -> PathBuf {
 }
 
 pub(crate) fn second_mark(settings: &Path) -> Result<SecondMark, getrandom::Error> {
-    let mut number = [0; 8];
-    getrandom::fill(&mut number)?;
     // 0 means none.
-    Ok(SecondMark { path: mark_file(settings), fresh_number: u64::from_be_bytes(number).max(1) })
+    Ok(SecondMark { path: mark_file(settings), fresh_number: getrandom::u64()?.max(1) })
 }
 
 /// Records that this machine is a new node, so that its missing log is not taken for a lost one. Call it before writing

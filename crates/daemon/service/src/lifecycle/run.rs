@@ -10,7 +10,6 @@ use crate::event_loop::{EventLoop, ExitReason, LoopState};
 use crate::heartbeat::Heartbeats;
 use crate::hooks::Hooks;
 use crate::host::controls::HostControls;
-use crate::host::descriptions::DescriptionSender;
 use crate::host::resource_log::ResourceLogs;
 use crate::host::{Host, HostSettings, RunningHost};
 use crate::lifecycle::cleanup::{self, PendingCleanup};
@@ -43,13 +42,13 @@ use crate::web_login::{Page, Web};
 use crate::witness::{WitnessCaller, WitnessStores};
 use cluster_state::State;
 use cluster_state::command::Form;
+use host_proto::host::Described;
 use model::{BootTime, Guid, NodeId, VoterId};
 use node::timing;
 use node::{EndCause, InheritedState, Node};
 use raft_log::StorageError;
 use std::collections::BTreeMap;
 use std::fs::File;
-use std::path::PathBuf;
 use std::process::ExitCode;
 use std::sync::Arc;
 use std::time::Duration;
@@ -230,7 +229,7 @@ fn open(start: &StartOptions, settings: Settings) -> Result<(OpenedService, Opti
     let mut context = ServiceContext::new(settings, Identity::generate()?, &start.page)?;
     context.ignore_persistent_state = start.ignore_persistent_state;
     let mark = log_loss::second_mark(&start.settings)?;
-    let log = match raft_log::DiskLog::open_marked(&context.log_dir(), context.instance, context.me, mark) {
+    let log = match raft_log::DiskLog::open_marked(&context.settings.log_dir(), context.instance, context.me, mark) {
         Err(error) if !matches!(error, StorageError::InUse { .. }) => {
             // Without a log there is no lock, so free ports are the proof that no other service of this node is
             // running.
@@ -258,7 +257,8 @@ fn resume(start: &StartOptions, settings: Settings, mut inherited: Inherited) ->
     let mut context = ServiceContext::new(settings, inherited.identity()?, &start.page)?;
     context.inheritance = Some(inherited.inheritance()?);
     context.sent_before = inherited.last_heartbeat();
-    let log = raft_log::DiskLog::open_with_lock(&context.log_dir(), context.instance, context.me, inherited.lock()?)?;
+    let log_dir = context.settings.log_dir();
+    let log = raft_log::DiskLog::open_with_lock(&log_dir, context.instance, context.me, inherited.lock()?)?;
     // Everything that the predecessor acknowledged precedes the start of this program.
     let locked_at = boot_time();
     let log = log.with_mark(log_loss::second_mark(&start.settings)?);
@@ -303,7 +303,7 @@ fn start(
     keys.update(node.state(), &heartbeats);
     let (publisher, latest) = published_state::channel(PublishedState::of(&node));
     let (notifications, _) = broadcast::channel(NOTIFICATION_QUEUE_CAPACITY);
-    let (controls, (descriptions, described)) = (HostControls::new(events.clone()), DescriptionSender::channel());
+    let (controls, (descriptions, described)) = (HostControls::new(events.clone()), mpsc::unbounded_channel());
     let router = Router { events: events.clone(), latest, links: Arc::new(links), controls };
     let peers = start_peers(&context, &mut node, &router, runtime);
     let logs = ResourceLogs::start(&context.settings.state_dir, router.latest.clone());
@@ -443,10 +443,6 @@ impl ServiceContext {
         secret.map(Arc::new)
     }
 
-    fn log_dir(&self) -> PathBuf {
-        self.settings.log_dir()
-    }
-
     /// Collects what a successor needs after a hand-over.
     fn hand_over_assets(
         &self,
@@ -498,7 +494,7 @@ impl ServiceContext {
         &self,
         logs: ResourceLogs,
         controls: HostControls,
-        descriptions: DescriptionSender,
+        descriptions: mpsc::UnboundedSender<Described>,
     ) -> HostSettings {
         HostSettings {
             node: self.me.node,

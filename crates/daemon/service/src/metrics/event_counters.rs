@@ -13,11 +13,11 @@ use cluster_state::runtime::Phase;
 use model::NodeId;
 use model::message::MessageKind;
 use std::collections::BTreeMap;
-use std::sync::{Mutex, PoisonError};
+use std::sync::{LazyLock, Mutex, PoisonError};
 use std::time::Duration;
 
 /// The counters of this process.
-static COUNTERS: Mutex<EventCounters> = Mutex::new(EventCounters::new());
+static COUNTERS: LazyLock<Mutex<EventCounters>> = LazyLock::new(Mutex::default);
 
 /// Counts by object id, so that they survive renames.
 type Counts = BTreeMap<String, u64>;
@@ -53,16 +53,6 @@ pub fn cause_of(first: Phase) -> &'static str {
 }
 
 impl EventCounters {
-    pub const fn new() -> EventCounters {
-        EventCounters {
-            events: [0; 3],
-            failovers: BTreeMap::new(),
-            failures: BTreeMap::new(),
-            restarts: BTreeMap::new(),
-            gaps: BTreeMap::new(),
-        }
-    }
-
     pub fn record(&mut self, event: &Event) {
         self.events[event.level as usize] += 1;
         let mut add = |counts: fn(&mut EventCounters) -> &mut Counts| {

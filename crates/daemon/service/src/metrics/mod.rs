@@ -147,7 +147,7 @@ mod tests {
         let mut state = with_group();
         let (node, incarnation, cause) = (NodeId(2), Incarnation(2), DownCause::LeaseExpired);
         apply_ok(&mut state, MemberCommand::Down { node, incarnation, generation: 0, cause, silent_ms: 1_450 });
-        let mut counters = EventCounters::new();
+        let mut counters = EventCounters::default();
         state.events_after(0, usize::MAX).iter().for_each(|event| counters.record(event));
         let mut text = TextEncoder::default();
         counters.write(&mut text, &state, |_| true);

@@ -80,7 +80,7 @@ impl ExtraListeners {
         let listener = TcpListener::bind(at)?;
         listener.set_nonblocking(true)?;
         let _on_runtime = self.runtime.enter();
-        let serving = transport::serve_with(
+        let serving = transport::serve(
             tokio::net::TcpListener::from_std(listener)?,
             self.service.clone(),
             self.extra_routes.clone(),

@@ -16,11 +16,9 @@ pub struct Identity {
 impl Identity {
     /// Generates a new identity from the system's random source.
     pub fn generate() -> Result<Identity, getrandom::Error> {
-        let mut number = [0u8; 8];
         let mut release_seed = [0u8; 32];
-        getrandom::fill(&mut number)?;
         getrandom::fill(&mut release_seed)?;
-        Ok(Identity::from_seed(Incarnation(u64::from_be_bytes(number)), release_seed))
+        Ok(Identity::from_seed(Incarnation(getrandom::u64()?), release_seed))
     }
 
     /// Rebuilds an identity, for example after a hand-over.

@@ -11,6 +11,7 @@ use crate::api_handle::ClientApi;
 use crate::event_loop::hand_over::Inherited;
 use crate::runtime::event::{Event, EventSender};
 use crate::settings::Settings;
+use host_proto::handover::v1::Descriptor;
 use proto::MESSAGE_BYTES_MAX;
 use proto::client::cluster_server::ClusterServer;
 use proto::join::joining_server::JoiningServer;
@@ -57,9 +58,9 @@ impl Listeners {
         let (at, client_at) = (settings.peer_listen, settings.client_listen);
         let (mut peer, mut udp, mut client, mut unix) = (None, None, None, None);
         if let Some(inherited) = inherited {
-            peer = inherited.peer_listener(at);
+            peer = inherited.tcp_listener(Descriptor::PeerListener, at);
             udp = inherited.heartbeats(at);
-            client = client_at.and_then(|at| inherited.client_listener(at));
+            client = client_at.and_then(|at| inherited.tcp_listener(Descriptor::ClientListener, at));
             unix = inherited.client_socket(&settings.socket);
         }
         let peer = peer.map_or_else(|| with_address_context(at, TcpListener::bind(at)), Ok)?;
@@ -153,7 +154,7 @@ pub fn serve(
     let ((hold, released), routes) = (oneshot::channel(), extra_routes.clone());
     runtime.spawn(supervise(events.clone(), "the node-to-node service", async move {
         let _ = released.await;
-        transport::serve_with(peer, peers, routes, std::future::pending()).await
+        transport::serve(peer, peers, routes, std::future::pending()).await
     }));
     Ok(PrimaryServer { routes: extra_routes, hold })
 }

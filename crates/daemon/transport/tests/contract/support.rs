@@ -13,6 +13,7 @@ use tls::Credentials;
 use tokio::net::TcpListener;
 use tokio::sync::{mpsc, oneshot};
 use tokio::task::JoinHandle;
+use tonic::service::Routes;
 use transport::{Addresses, Keyring, LinkEvent, Links, LinksConfig, PeerHandler, PeerService, Trust, serve};
 
 /// Long enough for a loaded machine; no test relies on it to pass.
@@ -115,7 +116,7 @@ impl Server {
             let stopped = async {
                 let _ = stopped.await;
             };
-            serve(listener, service, stopped).await.expect("serves");
+            serve(listener, service, Routes::default(), stopped).await.expect("serves");
         });
         Server { address, messages, trust, shutdown: Some(shutdown), task }
     }

@@ -105,13 +105,8 @@ impl Inherited {
         socket.local_addr().is_ok_and(|address| address == expected).then_some(socket)
     }
 
-    pub(crate) fn peer_listener(&mut self, expected: SocketAddr) -> Option<TcpListener> {
-        let listener = TcpListener::from(self.descriptor(Descriptor::PeerListener)?);
-        listener.local_addr().is_ok_and(|address| address == expected).then_some(listener)
-    }
-
-    pub(crate) fn client_listener(&mut self, expected: SocketAddr) -> Option<TcpListener> {
-        let listener = TcpListener::from(self.descriptor(Descriptor::ClientListener)?);
+    pub(crate) fn tcp_listener(&mut self, kind: Descriptor, expected: SocketAddr) -> Option<TcpListener> {
+        let listener = TcpListener::from(self.descriptor(kind)?);
         listener.local_addr().is_ok_and(|address| address == expected).then_some(listener)
     }
 
