@@ -4,6 +4,7 @@
 use crate::Key;
 use crate::client::{create_signer, now_s};
 use crate::owner::DHCID;
+use crate::update::{address_rdata, reverse_name};
 use hickory_proto::op::{Message, OpCode, ResponseCode, UpdateMessage};
 use hickory_proto::rr::rdata::SOA;
 use hickory_proto::rr::{DNSClass, Name, RData, Record, RecordType, TSigResponseContext, TSigner};
@@ -77,9 +78,7 @@ impl FakeNameServer {
 
     /// Returns the PTR name of an address, without the trailing dot.
     pub fn name_of(&self, address: IpAddr) -> Option<String> {
-        let mut reverse = Name::from(address);
-        reverse.set_fqdn(true);
-        match self.records().get(&(reverse, RecordType::PTR.into()))?.first()? {
+        match self.records().get(&(reverse_name(address), RecordType::PTR.into()))?.first()? {
             RData::PTR(name) => Some(name.to_ascii().trim_end_matches('.').to_owned()),
             _ => None,
         }
@@ -92,10 +91,7 @@ impl FakeNameServer {
 
     /// Adds an address record without an owner, as an administrator would by hand.
     pub fn add_record(&self, fqdn: &str, address: IpAddr) {
-        let data = match address {
-            IpAddr::V4(address) => RData::A(address.into()),
-            IpAddr::V6(address) => RData::AAAA(address.into()),
-        };
+        let data = address_rdata(address);
         self.records().entry((name(fqdn), data.record_type().into())).or_default().push(data);
     }
 }

@@ -130,13 +130,13 @@ impl Zone {
 }
 
 /// Returns the reverse-lookup name of an address.
-fn reverse_name(address: IpAddr) -> Name {
+pub(crate) fn reverse_name(address: IpAddr) -> Name {
     let mut reverse = Name::from(address);
     reverse.set_fqdn(true);
     reverse
 }
 
-fn address_rdata(address: IpAddr) -> RData {
+pub(crate) fn address_rdata(address: IpAddr) -> RData {
     match address {
         IpAddr::V4(address) => RData::A(A(address)),
         IpAddr::V6(address) => RData::AAAA(AAAA(address)),

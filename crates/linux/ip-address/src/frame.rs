@@ -110,12 +110,14 @@ fn neighbour_discovery(
 
 /// Computes the ICMPv6 checksum, which includes the pseudo-header (RFC 8200 8.1).
 fn checksum(source: Ipv6Addr, destination: Ipv6Addr, body: &[u8]) -> u16 {
-    let mut sum = body.len() as u32 + u32::from(ICMPV6);
-    for bytes in [&source.octets()[..], &destination.octets()[..], body] {
-        for pair in bytes.chunks(2) {
-            sum += u32::from(pair[0]) << 8 | pair.get(1).copied().map_or(0, u32::from);
-        }
-    }
+    let length = (body.len() as u32).to_be_bytes();
+    internet_checksum(&[&source.octets()[..], &destination.octets(), &length, &[0, 0, 0, ICMPV6], body].concat())
+}
+
+/// Computes the Internet checksum (RFC 1071).
+pub(crate) fn internet_checksum(bytes: &[u8]) -> u16 {
+    let word = |pair: &[u8]| u32::from(pair[0]) << 8 | pair.get(1).copied().map_or(0, u32::from);
+    let mut sum: u32 = bytes.chunks(2).map(word).sum();
     while sum > 0xFFFF {
         sum = (sum & 0xFFFF) + (sum >> 16);
     }

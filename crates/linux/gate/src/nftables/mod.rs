@@ -50,10 +50,7 @@ impl Nftables {
     pub fn create(name: &GateName, before_sending: fn()) -> io::Result<Nftables> {
         let mut netlink = Nfnetlink::open().map_err(|error| explain_error(&error))?;
         let table = name.table();
-        let mut create = |flags| {
-            let batch = netlink.encode(ruleset::plan_create(&table, flags));
-            netlink.send(&batch).map(|()| flags)
-        };
+        let mut create = |flags| netlink.apply(ruleset::plan_create(&table, flags)).map(|()| flags);
         let flags = match create(ruleset::owner_flags()) {
             Err(error) if is_unsupported(&error) => create(TableFlags::empty()),
             other => other,
@@ -79,7 +76,7 @@ impl Nftables {
     }
 
     fn create_netdev(&mut self, flags: TableFlags) -> io::Result<()> {
-        match self.apply(ruleset::plan_create_netdev(&self.table, flags)) {
+        match self.netlink.apply(ruleset::plan_create_netdev(&self.table, flags)) {
             Err(error) if is_unsupported(&error) => {
                 self.directions = &[];
                 Ok(())
@@ -110,7 +107,7 @@ impl Nftables {
             }
         }
         for interface in changes.detach {
-            match self.apply(ruleset::plan_detach(&self.table, &interface, self.directions)) {
+            match self.netlink.apply(ruleset::plan_detach(&self.table, &interface, self.directions)) {
                 Err(error) if !is_absent(&error) => return Err(error),
                 _ => self.attached.remove(interface.index),
             }
@@ -119,7 +116,7 @@ impl Nftables {
     }
 
     fn attach(&mut self, interface: &Interface) -> io::Result<()> {
-        self.apply(ruleset::plan_attach(&self.table, interface, self.directions))
+        self.netlink.apply(ruleset::plan_attach(&self.table, interface, self.directions))
     }
 
     /// Returns the "open" or the "known" sets for the address, in the families that the kernel supports.
@@ -129,11 +126,6 @@ impl Nftables {
 
     fn supports(&self, family: Family) -> bool {
         family != Family::Netdev || !self.directions.is_empty()
-    }
-
-    fn apply(&mut self, batch: Batch) -> io::Result<()> {
-        let encoded = self.netlink.encode(batch);
-        self.netlink.send(&encoded)
     }
 
     /// Builds a batch that atomically replaces the contents of the open sets with the renewable addresses. It flushes
@@ -168,7 +160,7 @@ impl Gate for Nftables {
         for set in self.sets_for(address, false) {
             batch.add_elements(&self.table, set, &[address], None);
         }
-        self.apply(batch)?;
+        self.netlink.apply(batch)?;
         self.guarded.add(address);
         Ok(())
     }
@@ -218,7 +210,7 @@ impl Gate for Nftables {
         for set in self.sets_for(address, false) {
             batch.delete_elements(&self.table, set, &[address]);
         }
-        self.apply(batch)?;
+        self.netlink.apply(batch)?;
         self.guarded.remove(address);
         Ok(())
     }
@@ -226,7 +218,7 @@ impl Gate for Nftables {
     fn shut_all(&mut self) -> io::Result<()> {
         self.guarded.shut_all();
         let batch = self.plan_open(None);
-        self.apply(batch)
+        self.netlink.apply(batch)
     }
 }
 
@@ -236,7 +228,7 @@ impl Nftables {
         for set in self.sets_for(address, true) {
             let mut batch = Batch::default();
             batch.delete_elements(&self.table, set, &[address]);
-            match self.apply(batch) {
+            match self.netlink.apply(batch) {
                 Err(error) if !is_absent(&error) => return Err(error),
                 _ => {}
             }
@@ -269,8 +261,7 @@ pub fn remove_leftovers(name: &GateName) -> io::Result<()> {
 
 /// Removes one table. A missing table or an unsupported family is not an error.
 fn remove_table(netlink: &mut Nfnetlink, table: &str, family: Family) -> io::Result<()> {
-    let batch = netlink.encode(ruleset::plan_remove(table, family));
-    match netlink.send(&batch) {
+    match netlink.apply(ruleset::plan_remove(table, family)) {
         Err(error) if !is_absent(&error) && !is_unsupported(&error) => Err(error),
         _ => Ok(()),
     }

@@ -118,13 +118,18 @@ impl Nfnetlink {
         }
     }
 
+    /// Encodes and sends a batch.
+    pub fn apply(&mut self, batch: Batch) -> io::Result<()> {
+        let encoded = self.encode(batch);
+        self.send(&encoded)
+    }
+
     /// Fails if this process may not change the ruleset. Tests that with a request that every kernel rejects: a table
     /// without a name.
     pub fn check_privileges(&mut self) -> io::Result<()> {
         let mut batch = Batch::default();
         batch.create(Family::Inet, NfTablesMessage::NewTable(TableMessage { attributes: Vec::new() }));
-        let encoded = self.encode(batch);
-        match self.send(&encoded) {
+        match self.apply(batch) {
             Err(error) if error.kind() == io::ErrorKind::PermissionDenied => Err(error),
             _ => Ok(()),
         }

@@ -58,9 +58,8 @@ impl Redirect {
 
     /// Removes the table of a process that has ended, if there is one.
     pub fn remove(table: &str) -> Result<()> {
-        let mut netlink = Nfnetlink::open()?;
-        let batch = netlink.encode(plan_remove(table, Family::Inet));
-        netlink.send(&batch).or_else(|error| if is_absent(&error) { Ok(()) } else { Err(error) })
+        let removed = Nfnetlink::open()?.apply(plan_remove(table, Family::Inet));
+        removed.or_else(|error| if is_absent(&error) { Ok(()) } else { Err(error) })
     }
 
     fn install(&mut self) -> Result<()> {
@@ -78,8 +77,7 @@ impl Redirect {
                 );
             }
         }
-        let batch = self.netlink.encode(batch);
-        self.netlink.send(&batch)
+        self.netlink.apply(batch)
     }
 }
 

@@ -1,7 +1,7 @@
 //! Encodes DHCP requests and parses replies (RFC 2131) as raw Ethernet frames, because the client has no address yet to
 //! send datagrams from.
 
-use crate::frame::{BROADCAST, ETHERTYPE_IPV4, MacAddress, ethernet};
+use crate::frame::{BROADCAST, ETHERTYPE_IPV4, MacAddress, ethernet, internet_checksum};
 use dhcproto::v4::{CLIENT_PORT, DhcpOption, Flags, HType, Message, MessageType, Opcode, OptionCode, SERVER_PORT};
 use dhcproto::{Decodable, Decoder, Encodable};
 use socket2::SockFilter;
@@ -124,7 +124,7 @@ fn frame(mac: MacAddress, from: Ipv4Addr, to: Ipv4Addr, message: &[u8]) -> Vec<u
     header.extend_from_slice(&[0, 0, 0, 0, 64, UDP, 0, 0]);
     header.extend_from_slice(&from.octets());
     header.extend_from_slice(&to.octets());
-    let sum = checksum(&header).to_be_bytes();
+    let sum = internet_checksum(&header).to_be_bytes();
     header[10..12].copy_from_slice(&sum);
     let mut frame = ethernet(BROADCAST, mac, ETHERTYPE_IPV4);
     frame.extend_from_slice(&header);
@@ -135,14 +135,6 @@ fn frame(mac: MacAddress, from: Ipv4Addr, to: Ipv4Addr, message: &[u8]) -> Vec<u
     frame.extend_from_slice(&[0, 0]);
     frame.extend_from_slice(message);
     frame
-}
-
-fn checksum(header: &[u8]) -> u16 {
-    let mut sum: u32 = header.chunks(2).map(|pair| u32::from(pair[0]) << 8 | u32::from(pair[1])).sum();
-    while sum > 0xFFFF {
-        sum = (sum & 0xFFFF) + (sum >> 16);
-    }
-    !(sum as u16)
 }
 
 /// Offset of the options, after the fixed fields and the magic cookie (RFC 2131 3).
@@ -255,7 +247,7 @@ mod tests {
         let client_id = [255, 1, 2];
         let read = |request| {
             let (xid, frame) = encode_request(OWN_MAC, &client_id, request);
-            assert_eq!(checksum(&frame[14..34]), 0);
+            assert_eq!(internet_checksum(&frame[14..34]), 0);
             assert_eq!((&frame[..6], &frame[34..38]), (&[0xFF; 6][..], &[0, 68, 0, 67][..]));
             let message = Message::decode(&mut Decoder::new(&frame[42..])).unwrap();
             assert!(message.xid() == xid && frame.len() >= 342);
