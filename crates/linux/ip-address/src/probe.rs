@@ -36,7 +36,8 @@ impl Probe {
     /// Returns `None` on an interface without a MAC address, which has no neighbours to probe.
     pub fn open(interface: &Interface, address: IpAddr) -> io::Result<Option<Probe>> {
         let Some(mac) = interface.mac else { return Ok(None) };
-        Ok(Some(Probe { mac, address, socket: open(interface, frame::ethertype(address))? }))
+        let socket = open_filtered(interface, frame::ethertype(address), &[], SOCKET_TIMEOUT)?;
+        Ok(Some(Probe { mac, address, socket }))
     }
 
     /// Returns the MAC address of another machine that has the address or is also probing for it, or `None` if there is
@@ -82,13 +83,8 @@ impl Probe {
 
 pub(crate) type PacketSocket = (Box<dyn DataLinkSender>, Box<dyn DataLinkReceiver>);
 
-/// Opens a packet socket that receives frames of one EtherType. Reads time out after [`SOCKET_TIMEOUT`].
-pub(crate) fn open(interface: &Interface, ethertype: u16) -> io::Result<PacketSocket> {
-    open_filtered(interface, ethertype, &[], SOCKET_TIMEOUT)
-}
-
-/// Like [`open`], but receives only the frames that the classic BPF program `filter` accepts, unless that is empty.
-/// Reads time out after `read_timeout`.
+/// Opens a packet socket that receives frames of one EtherType, and only those that the classic BPF program `filter`
+/// accepts, unless that is empty. Reads time out after `read_timeout`.
 pub(crate) fn open_filtered(
     interface: &Interface,
     ethertype: u16,

@@ -1,18 +1,17 @@
 //! The Setup and Joining services of a configured node. They tell callers that this machine is already a cluster
 //! member.
 
+use super::Reply;
 use crate::settings::Settings;
 use model::{Guid, Refusal, Win32Code};
 use proto::join as wire;
 use std::sync::Arc;
-use tonic::{Request, Response, Status};
+use tonic::{Request, Response};
 
 #[derive(Clone)]
 pub struct AlreadyMember {
     pub settings: Arc<Settings>,
 }
-
-type Reply<T> = Result<Response<T>, Status>;
 
 impl AlreadyMember {
     fn refusal(&self) -> Refusal {

@@ -162,14 +162,10 @@ async fn forward_lines(mut lines: Streaming<ResourceLogLine>, sender: mpsc::Send
             next = lines.next() => next,
             () = sender.closed() => return,
         };
-        match next {
-            Some(Ok(line)) => {
-                if sender.send(Ok(line)).await.is_err() {
-                    return;
-                }
-            }
-            // The streams of the other nodes continue.
-            Some(Err(_)) | None => return,
+        // The streams of the other nodes continue.
+        let Some(Ok(line)) = next else { return };
+        if sender.send(Ok(line)).await.is_err() {
+            return;
         }
     }
 }

@@ -59,37 +59,35 @@ impl Volumes {
     /// Collects the status from all nodes. A node that does not respond is listed with only the reason.
     pub async fn cluster_status(&self) -> VolumesReply {
         let published = self.api.router.latest.get();
-        let (state, me) = (&published.state, self.api.me());
+        let state = &published.state;
         let volumes = state.shared_volumes();
         if volumes.is_empty() {
             return VolumesReply::default();
         }
         let mut tasks = Vec::new();
         for node in state.config().nodes.keys().copied() {
-            let (this, is_up) = (self.clone(), state.active_incarnation(node).is_some());
-            tasks.push(tokio::spawn(async move {
-                let response = async {
-                    match node == me {
-                        true => Ok(this.local_status().await),
-                        false => {
-                            this.api.router.links.volumes(node).await.map_err(|status| NodeError::Call(status.into()))
-                        }
-                    }
-                };
-                let response = match is_up {
-                    true => timeout(PEER_TIMEOUT, response).await.unwrap_or(Err(NodeError::TimedOut)),
-                    false => Err(NodeError::Down),
-                };
-                (node, response)
-            }));
+            tasks.push((node, tokio::spawn(self.clone().status_of(node, state.active_incarnation(node).is_some()))));
         }
         let mut responses = BTreeMap::new();
-        for task in tasks {
-            if let Ok((node, response)) = task.await {
+        for (node, task) in tasks {
+            if let Ok(response) = task.await {
                 responses.insert(node, response);
             }
         }
         VolumesReply { volumes: volumes.iter().map(|volume| merge_responses(state, volume, &responses)).collect() }
+    }
+
+    async fn status_of(self, node: NodeId, is_up: bool) -> NodeResponse {
+        if !is_up {
+            return Err(NodeError::Down);
+        }
+        let response = async {
+            match node == self.api.me() {
+                true => Ok(self.local_status().await),
+                false => self.api.router.links.volumes(node).await.map_err(|status| NodeError::Call(status.into())),
+            }
+        };
+        timeout(PEER_TIMEOUT, response).await.unwrap_or(Err(NodeError::TimedOut))
     }
 }
 

@@ -2,6 +2,7 @@
 //! socket.
 
 use super::machine::UnconfiguredMachine;
+use crate::api::Reply;
 use model::Refusal;
 use proto::join as wire;
 use std::sync::Arc;
@@ -9,8 +10,6 @@ use tonic::{Request, Response, Status};
 
 #[derive(Clone)]
 pub struct SetupService(pub Arc<UnconfiguredMachine>);
-
-type Reply<T> = Result<Response<T>, Status>;
 
 #[tonic::async_trait]
 impl wire::setup_server::Setup for SetupService {

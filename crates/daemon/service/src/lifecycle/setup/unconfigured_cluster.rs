@@ -1,19 +1,15 @@
 //! The client API of an unconfigured machine, for clients that take it for a node.
 
 use super::machine::UnconfiguredMachine;
+use crate::api::{Reply, Streaming};
 use model::{Refusal, Win32Code};
 use proto::client as wire;
-use std::pin::Pin;
 use std::sync::Arc;
-use tokio_stream::Stream;
 use tonic::{Request, Response, Status};
 
 /// Refuses every request with the same refusal, except `validate`.
 #[derive(Clone)]
 pub struct UnconfiguredCluster(pub Arc<UnconfiguredMachine>);
-
-type Reply<T> = Result<Response<T>, Status>;
-type Streaming<T> = Pin<Box<dyn Stream<Item = Result<T, Status>> + Send>>;
 
 impl UnconfiguredCluster {
     fn refusal(&self) -> Result<wire::Refusal, Status> {
