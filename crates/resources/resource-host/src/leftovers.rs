@@ -10,7 +10,6 @@ use crate::subcommands;
 use ip_address::journal;
 use rustix::process::{getpid, getppid};
 use std::collections::{BTreeMap, BTreeSet};
-use std::fmt;
 use std::fs;
 use std::io;
 use std::path::{Path, PathBuf};
@@ -28,31 +27,16 @@ const RELEASE_MARGIN: Duration = Duration::from_secs(3);
 const RELEASED_GRACE_PERIOD: Duration = Duration::from_secs(1);
 const RELEASE_POLL_INTERVAL: Duration = Duration::from_millis(50);
 
-#[derive(Debug)]
+#[derive(Debug, thiserror::Error)]
 pub enum CleanupError {
     /// These processes did not exit in time.
+    #[error(
+        "processes left by an earlier run of the service do not exit: {}",
+        Vec::from_iter(.0.iter().map(i32::to_string)).join(", ")
+    )]
     StillRunning(Vec<i32>),
-    Io(io::Error),
-}
-
-impl fmt::Display for CleanupError {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        match self {
-            CleanupError::StillRunning(pids) => {
-                let pids: Vec<String> = pids.iter().map(ToString::to_string).collect();
-                write!(f, "processes left by an earlier run of the service do not exit: {}", pids.join(", "))
-            }
-            CleanupError::Io(error) => write!(f, "cannot clean up after an earlier run of the service: {error}"),
-        }
-    }
-}
-
-impl std::error::Error for CleanupError {}
-
-impl From<io::Error> for CleanupError {
-    fn from(error: io::Error) -> CleanupError {
-        CleanupError::Io(error)
-    }
+    #[error("cannot clean up after an earlier run of the service: {0}")]
+    Io(#[from] io::Error),
 }
 
 /// Kills every process of an earlier incarnation of the node with this state directory, and blocks until all are gone,

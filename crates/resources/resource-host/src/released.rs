@@ -5,7 +5,6 @@ use host_proto::host::{ReleasedBody, ReleasedDatagram};
 use model::{Epoch, GroupId, Guid, Incarnation, NodeId, ReleaseCause, Released};
 use prost::Message;
 use ring::signature::{ED25519, Ed25519KeyPair, KeyPair, UnparsedPublicKey};
-use std::fmt;
 
 /// The first byte of the datagram.
 pub const DATAGRAM_TYPE: u8 = b'R';
@@ -24,16 +23,9 @@ pub struct SignedReleased {
 }
 
 /// Error for data that is not a valid release message.
-#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+#[derive(Clone, Copy, PartialEq, Eq, Debug, thiserror::Error)]
+#[error("not a datagram of a resource host")]
 pub struct Malformed;
-
-impl fmt::Display for Malformed {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        f.write_str("not a datagram of a resource host")
-    }
-}
-
-impl std::error::Error for Malformed {}
 
 /// Derives the 32-byte public key that an incarnation registers when it joins. Returns `None` unless the seed has 32
 /// bytes.

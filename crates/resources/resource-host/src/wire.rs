@@ -2,7 +2,6 @@
 
 use bytes::{Buf, Bytes, BytesMut};
 use prost::Message;
-use std::fmt;
 use std::io;
 use tokio::io::{AsyncRead, AsyncReadExt, AsyncWrite, AsyncWriteExt};
 
@@ -10,25 +9,15 @@ use tokio::io::{AsyncRead, AsyncReadExt, AsyncWrite, AsyncWriteExt};
 pub const MESSAGE_BYTES_MAX: usize = 4 * 1024 * 1024;
 
 /// Error from reading a message. The connection is unusable afterwards.
-#[derive(Debug)]
+#[derive(Debug, thiserror::Error)]
 pub enum WireError {
-    /// The message is longer than [`MESSAGE_BYTES_MAX`].
+    #[error("a message of {0} bytes is longer than {MESSAGE_BYTES_MAX}")]
     TooLong(usize),
+    #[error("a message cannot be read: {0}")]
     Malformed(prost::DecodeError),
+    #[error("the connection failed: {0}")]
     Io(io::Error),
 }
-
-impl fmt::Display for WireError {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        match self {
-            WireError::TooLong(length) => write!(f, "a message of {length} bytes is longer than {MESSAGE_BYTES_MAX}"),
-            WireError::Malformed(error) => write!(f, "a message cannot be read: {error}"),
-            WireError::Io(error) => write!(f, "the connection failed: {error}"),
-        }
-    }
-}
-
-impl std::error::Error for WireError {}
 
 /// Encodes a message with its length prefix. Panics if it is longer than [`MESSAGE_BYTES_MAX`], which no sender
 /// produces.

@@ -41,7 +41,6 @@ use resource_types::NodeIdentity;
 use rustix::process::{Resource, Rlimit, getrlimit, setrlimit};
 use std::cell::RefCell;
 use std::collections::BTreeMap;
-use std::fmt;
 use std::fs::File;
 use std::io;
 use std::net::SocketAddr;
@@ -170,39 +169,17 @@ pub(crate) struct Host {
     watchdog: Rc<Watchdog>,
 }
 
-/// A protocol violation by the service.
-enum ProtocolError {
-    Wire(WireError),
-    Message(DecodeError),
-    /// Hello may be sent only once.
-    SecondHello,
-}
-
-impl fmt::Display for ProtocolError {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        match self {
-            ProtocolError::Wire(error) => error.fmt(f),
-            ProtocolError::Message(error) => error.fmt(f),
-            ProtocolError::SecondHello => f.write_str("Hello was sent twice"),
-        }
-    }
-}
-
+/// Why the host stops serving its service.
+#[derive(Debug, thiserror::Error)]
 enum ServeError {
-    Protocol(ProtocolError),
-    Io(io::Error),
-}
-
-impl From<io::Error> for ServeError {
-    fn from(error: io::Error) -> ServeError {
-        ServeError::Io(error)
-    }
-}
-
-impl From<DecodeError> for ServeError {
-    fn from(error: DecodeError) -> ServeError {
-        ServeError::Protocol(ProtocolError::Message(error))
-    }
+    #[error("invalid message from the service: {0}")]
+    Wire(WireError),
+    #[error("invalid message from the service: {0}")]
+    Message(#[from] DecodeError),
+    #[error("invalid message from the service: Hello was sent twice")]
+    SecondHello,
+    #[error("the host cannot continue: {0}")]
+    Io(#[from] io::Error),
 }
 
 impl Host {
@@ -282,17 +259,10 @@ impl Host {
     /// Serves until there is a reason to release, and returns that reason. An error that keeps the host from working
     /// also counts.
     async fn serve_until_release(&mut self, reader: &mut ServiceReader) -> ReleaseCause {
-        match self.serve_messages(reader).await {
-            Ok(cause) => cause,
-            Err(ServeError::Protocol(error)) => {
-                self.outbox.log_host(&format!("invalid message from the service: {error}"));
-                ReleaseCause::ServiceDied
-            }
-            Err(ServeError::Io(error)) => {
-                self.outbox.log_host(&format!("the host cannot continue: {error}"));
-                ReleaseCause::ServiceDied
-            }
-        }
+        self.serve_messages(reader).await.unwrap_or_else(|error| {
+            self.outbox.log_host(&error.to_string());
+            ReleaseCause::ServiceDied
+        })
     }
 
     async fn serve_messages(&mut self, reader: &mut ServiceReader) -> Result<ReleaseCause, ServeError> {
@@ -310,7 +280,7 @@ impl Host {
                 message = reader.next::<ToHost>() => match message {
                     Ok(Some(message)) => self.handle(message).await?,
                     Ok(None) => return Ok(ReleaseCause::ServiceDied),
-                    Err(error) => return Err(ServeError::Protocol(ProtocolError::Wire(error))),
+                    Err(error) => return Err(ServeError::Wire(error)),
                 },
                 reason = self.freeze.failed() => {
                     self.outbox.log_host(&format!("everything is released, because {}", reason?));
@@ -345,7 +315,7 @@ impl Host {
 
     async fn handle(&mut self, message: ToHost) -> Result<(), ServeError> {
         match message.message {
-            Some(to_host::Message::Hello(_)) => return Err(ServeError::Protocol(ProtocolError::SecondHello)),
+            Some(to_host::Message::Hello(_)) => return Err(ServeError::SecondHello),
             Some(to_host::Message::Peers(peers)) => self.handle_peers(peers),
             Some(to_host::Message::Start(start)) => {
                 self.handle_start(start_from_wire(start)?);

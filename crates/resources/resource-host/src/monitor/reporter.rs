@@ -196,11 +196,7 @@ impl AttemptReporter {
 }
 
 fn truncate(message: &str) -> &str {
-    let mut end = message.len().min(MESSAGE_BYTES_MAX);
-    while !message.is_char_boundary(end) {
-        end -= 1;
-    }
-    &message[..end]
+    &message[..message.floor_char_boundary(MESSAGE_BYTES_MAX)]
 }
 
 impl Reporter for AttemptReporter {

@@ -3,7 +3,6 @@
 use crate::context::NodeIdentity;
 use model::Value;
 use resource_schema::Start;
-use std::fmt::Write;
 
 /// Longer values are omitted: the kernel allows at most 128 KiB per variable (`execve(2)`).
 const VALUE_BYTES_MAX: usize = 64 * 1024;
@@ -53,10 +52,7 @@ pub(crate) fn text(value: &Value) -> String {
         Value::Dword(number) => number.to_string(),
         Value::Qword(number) => number.to_string(),
         Value::MultiSz(items) => items.join("\n"),
-        Value::Binary(bytes) => bytes.iter().fold(String::new(), |mut text, byte| {
-            let _ = write!(text, "{byte:02x}");
-            text
-        }),
+        Value::Binary(bytes) => model::to_hex(bytes),
     }
 }
 

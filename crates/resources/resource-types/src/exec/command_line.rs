@@ -4,28 +4,17 @@
 //! The `shlex` and `shell-words` crates treat a word that starts with `#` as a comment, which would silently drop
 //! arguments from stored command lines.
 
-use std::fmt;
-
 /// Error from splitting a command line.
-#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+#[derive(Clone, Copy, PartialEq, Eq, Debug, thiserror::Error)]
 pub enum CommandLineError {
+    #[error("the command line is empty")]
     Empty,
     /// This quote character is never closed.
+    #[error("the command line has an unclosed {0}")]
     OpenQuote(char),
+    #[error("the command line ends with a backslash")]
     TrailingBackslash,
 }
-
-impl fmt::Display for CommandLineError {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        match self {
-            CommandLineError::Empty => f.write_str("the command line is empty"),
-            CommandLineError::OpenQuote(quote) => write!(f, "the command line has an unclosed {quote}"),
-            CommandLineError::TrailingBackslash => f.write_str("the command line ends with a backslash"),
-        }
-    }
-}
-
-impl std::error::Error for CommandLineError {}
 
 /// Returns the program and its arguments, always at least one word.
 pub fn split_command_line(line: &str) -> Result<Vec<String>, CommandLineError> {
