@@ -134,4 +134,9 @@ impl Failure {
     pub fn new(code: Win32Code, message: impl Into<String>) -> Failure {
         Failure { code, message: message.into() }
     }
+
+    /// Creates a failure for which there is no more specific code.
+    pub fn failed(reason: impl ToString) -> Failure {
+        Failure::new(Win32Code::ERROR_RESOURCE_FAILED, reason.to_string())
+    }
 }

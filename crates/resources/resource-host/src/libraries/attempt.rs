@@ -177,7 +177,7 @@ impl AttemptLibrary {
             return Ok(());
         }
         let name = if entry == Entry::IsAlive { "IsAlive" } else { "LooksAlive" };
-        Err(Failure::new(Win32Code::ERROR_RESOURCE_FAILED, format!("the library's {name} says that it has failed")))
+        Err(Failure::failed(format!("the library's {name} says that it has failed")))
     }
 
     /// Calls `Cancel` if a worker is still running a transition that is no longer needed. `Terminate` then stops
@@ -247,7 +247,7 @@ fn failure_from_status(status: &Status) -> Failure {
         state::FAILED => "the library reports that it has failed".to_owned(),
         other => format!("the library reports the unexpected state {other}"),
     };
-    Failure::new(Win32Code::ERROR_RESOURCE_FAILED, with_code(what, status.application_code))
+    Failure::failed(with_code(what, status.application_code))
 }
 
 fn signalled(failure: &SignalledFailure) -> Failure {
@@ -256,7 +256,7 @@ fn signalled(failure: &SignalledFailure) -> Failure {
         2 => "the library signals that it has lost its network",
         _ => "the library signals a failure",
     };
-    Failure::new(Win32Code::ERROR_RESOURCE_FAILED, with_code(what.to_owned(), failure.application_code))
+    Failure::failed(with_code(what.to_owned(), failure.application_code))
 }
 
 fn with_code(what: String, application_code: u32) -> String {

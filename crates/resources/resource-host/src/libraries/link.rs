@@ -125,7 +125,7 @@ async fn serve(
     process.signal_group(Signal::KILL);
     let exit = process.exited().await;
     let message = format!("the process in which its library runs {exit}");
-    *shared.exit_failure.borrow_mut() = Some(Failure::new(Win32Code::ERROR_RESOURCE_FAILED, message));
+    *shared.exit_failure.borrow_mut() = Some(Failure::failed(message));
     for channel in shared.channels.borrow().values() {
         channel.changed.notify_waiters();
     }

@@ -18,7 +18,7 @@ use crate::process::children::Owner;
 use host_proto::attempts_to_wire;
 use host_proto::host::from_host;
 use model::release::TERMINATE_TIMEOUT_MS;
-use model::{GroupId, ResourceId, Win32Code};
+use model::{GroupId, ResourceId};
 use os::write_queue;
 use resource_schema::Start;
 use resource_schema::declarations::Serving;
@@ -148,7 +148,7 @@ impl Terminations {
         tokio::time::timeout(limit, processes.kill_all()).await.ok()?;
         let limit = limit.checked_sub(started.elapsed())?;
         match self.call(start.clone(), limit, |it, context| it.is_alive(context)).await {
-            Err(CallError::Failed(message)) => Some(Failure::new(Win32Code::ERROR_RESOURCE_FAILED, message)),
+            Err(CallError::Failed(message)) => Some(Failure::failed(message)),
             // Without an answer in time, the last regular check stands.
             Ok(()) | Err(CallError::TimedOut(_)) => None,
         }

@@ -139,7 +139,7 @@ async fn with_client<T: Send + 'static>(
 fn refused(interface: &Interface, reason: &str) -> Failure {
     let reason = if reason.is_empty() { String::new() } else { format!(": {reason}") };
     let message = format!("the DHCP server on {} revoked the address{reason}", interface.name);
-    Failure::new(Win32Code::ERROR_RESOURCE_FAILED, message)
+    Failure::failed(message)
 }
 
 impl LeasedAddress {
@@ -183,7 +183,7 @@ impl LeasedAddress {
                     "the lease of {} has expired: the DHCP server {} did not renew it",
                     self.granted.address, self.granted.server
                 );
-                return Err(Failure::new(Win32Code::ERROR_RESOURCE_FAILED, message));
+                return Err(Failure::failed(message));
             }
             let rebind_at = self.rebind_at().filter(|at| *at > Instant::now());
             if self.try_renew().await? {

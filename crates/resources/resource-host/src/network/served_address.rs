@@ -128,7 +128,7 @@ impl ActiveAddress {
                 RESTORES_MAX + 1,
                 RESTORE_WINDOW.as_secs() / 60
             );
-            return Err(Failure::new(Win32Code::ERROR_RESOURCE_FAILED, message));
+            return Err(Failure::failed(message));
         }
         let keeper = self.host.keeper();
         keeper.mark_missing(self.address).await.map_err(|error| add_failure(&self.address, &error))?;

@@ -331,7 +331,7 @@ impl SystemServices for AttemptServices {
             );
             match is_clean.await {
                 Ok(true) | Err(UnitError::Unknown(_)) => Ok(()),
-                Ok(false) => Err(Failure::new(Win32Code::ERROR_RESOURCE_FAILED, message)),
+                Ok(false) => Err(Failure::failed(message)),
                 Err(error) => Err(failure(&error)),
             }
         })
@@ -412,7 +412,7 @@ async fn stopped_failure(service: &Service) -> Failure {
         Ok(result) => format!("({result})"),
         Err(error) => format!("({error})"),
     };
-    Failure::new(Win32Code::ERROR_RESOURCE_FAILED, format!("{name} has ended {how}: systemctl status {name}"))
+    Failure::failed(format!("{name} has ended {how}: systemctl status {name}"))
 }
 
 impl RunningService for StartedService {

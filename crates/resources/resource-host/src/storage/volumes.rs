@@ -85,7 +85,7 @@ async fn run_to_completion(context: &Context, request: &VolumeOperation, error_p
 }
 
 fn failed(what: &str, output: &VolumeOutput) -> Failure {
-    Failure::new(Win32Code::ERROR_RESOURCE_FAILED, format!("{what}: {}", output.error.borrow()))
+    Failure::failed(format!("{what}: {}", output.error.borrow()))
 }
 
 fn volume_path(context: &Context) -> String {

@@ -316,7 +316,7 @@ fn check_processes_are_ours(context: &Context) -> Result<(), Failure> {
     if !context.start.may_outlive_host() && context.processes().detect_escape() {
         let message =
             "the processes that the cluster started have exited, and the running instance was started outside it";
-        return Err(Failure::new(Win32Code::ERROR_RESOURCE_FAILED, message));
+        return Err(Failure::failed(message));
     }
     Ok(())
 }

@@ -98,7 +98,7 @@ impl Container {
             return Ok((format!("/{name}"), format!("/{name}")));
         }
         let driver = self.run_engine(context, &["info", "--format", "{{.CgroupDriver}}"], COMMAND_TIMEOUT).await;
-        match driver.map_err(failed)?.as_str() {
+        match driver.map_err(Failure::failed)?.as_str() {
             "systemd" => Ok((format!("{name}.slice"), format!("/{name}.slice"))),
             _ => Ok((format!("/{name}"), format!("/{name}"))),
         }
@@ -195,7 +195,7 @@ impl Container {
         let mut stopping = context.start_process(command).await?;
         let limit = Duration::from_millis(delay_ms.into()) + COMMAND_TIMEOUT;
         let exit = context.wait_for_exit(limit, async |timeout| process.exited_within(timeout).await).await;
-        let exit = exit.ok_or_else(|| failed(format!("{} did not stop it", self.engine)))?;
+        let exit = exit.ok_or_else(|| Failure::failed(format!("{} did not stop it", self.engine)))?;
         if exit == KILLED {
             context.report_forced_stop(&format!(
                 "it was still running {delay_ms} ms after it was asked to stop ({TERMINATE_DELAY})"
@@ -214,19 +214,15 @@ impl Container {
         }
         let check = async |line: &str, limit| self.run_check(context, line, limit).await;
         let result = self.health.run_check(context, check).await;
-        result.map_err(|why| failed(format!("its health check failed: {why}")))
+        result.map_err(|why| Failure::failed(format!("its health check failed: {why}")))
     }
-}
-
-fn failed(reason: impl ToString) -> Failure {
-    Failure::new(Win32Code::ERROR_RESOURCE_FAILED, reason.to_string())
 }
 
 async fn exit_failure(process: &mut dyn Process, exit: Exit, output_tail: &OutputTail) -> Failure {
     process.output_received().await;
     match output_tail.cause() {
-        line if line.is_empty() => failed(format!("the container {exit}")),
-        line => failed(format!("the container {exit}: {line}")),
+        line if line.is_empty() => Failure::failed(format!("the container {exit}")),
+        line => Failure::failed(format!("the container {exit}: {line}")),
     }
 }
 

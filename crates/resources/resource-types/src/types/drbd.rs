@@ -10,7 +10,6 @@ use crate::exec::OWN_PROGRAM;
 use crate::exec::short_command::{self, CommandError};
 use crate::mount_properties;
 use crate::{Call, Context, Failure, Identity, ResourceType};
-use model::Win32Code;
 use resource_schema::types::drbd::DRBD_RESOURCE;
 use resource_schema::types::physical_disk::MOUNT_POINTS;
 use std::cell::RefCell;
@@ -143,12 +142,8 @@ async fn quorate_drbd(context: &Context, verb: &str, resource: &str) -> Result<(
     let args = ["--cluster", &socket, "drbd", verb, resource];
     match run(context, OWN_PROGRAM, &args, context.log_lines()).await {
         Ok(_) => Ok(()),
-        Err(why) => Err(failed(why)),
+        Err(why) => Err(Failure::failed(why)),
     }
-}
-
-fn failed(reason: impl ToString) -> Failure {
-    Failure::new(Win32Code::ERROR_RESOURCE_FAILED, reason.to_string())
 }
 
 impl Drbd {
@@ -163,14 +158,14 @@ impl Drbd {
     async fn release(&self, context: &Context) -> Result<(), Failure> {
         let (resource, spec) = read(context)?;
         context.disks().release(context, &spec).await?;
-        let unknown = |why| failed(format!("cannot tell whether {resource} is still primary here: {why}"));
+        let unknown = |why| Failure::failed(format!("cannot tell whether {resource} is still primary here: {why}"));
         if !is_primary(context, resource).await.map_err(unknown)? {
             return Ok(());
         }
         if drbdadm(context, &["secondary", resource]).await.is_err() {
             // udev probes every device after a write, and DRBD refuses to demote a device that is open.
             let _ = run(context, "udevadm", &["settle", "--timeout=10"], Rc::new(|_, _| {})).await;
-            drbdadm(context, &["secondary", resource]).await.map_err(failed)?;
+            drbdadm(context, &["secondary", resource]).await.map_err(Failure::failed)?;
         }
         Ok(())
     }
@@ -194,7 +189,9 @@ impl Drbd {
         };
         let DrbdReplicas { local, in_sync } = DrbdReplicas::parse(&states);
         if local != UP_TO_DATE {
-            return Err(failed(format!("this node's copy of {resource} is {local}: drbdadm status {resource}")));
+            return Err(Failure::failed(format!(
+                "this node's copy of {resource} is {local}: drbdadm status {resource}"
+            )));
         }
         if in_sync
             && !self.in_sync

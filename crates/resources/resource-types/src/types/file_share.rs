@@ -9,7 +9,6 @@ use crate::config_error::ConfigError;
 use crate::context::shared_program::SharedProgram;
 use crate::exec::user_path::{PathError, UserPath};
 use crate::{Call, Context, Failure, ResourceType};
-use model::Win32Code;
 use nfs::Export;
 use resource_schema::Start;
 use resource_schema::types::file_share::{FILE_SHARE_PROTOCOL, PATH, is_nfs};
@@ -65,7 +64,7 @@ async fn check_directory(context: &Context) -> Result<(), Failure> {
         Err(PathError::Failed { .. }) => format!("{path} is not a directory on this node"),
         Err(error @ PathError::TimedOut { .. }) => error.to_string(),
     };
-    Err(Failure::new(Win32Code::ERROR_RESOURCE_FAILED, why))
+    Err(Failure::failed(why))
 }
 
 impl FileShare {

@@ -30,7 +30,7 @@ impl FileShareWitness {
             return Ok(());
         }
         let message = format!("{path} is not a directory that this node can write to");
-        Err(Failure::new(Win32Code::ERROR_RESOURCE_FAILED, message))
+        Err(Failure::failed(message))
     }
 }
 

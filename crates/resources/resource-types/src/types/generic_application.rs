@@ -69,7 +69,7 @@ impl GenericApplication {
         self.health
             .run_check(context, checker)
             .await
-            .map_err(|why| Failure::new(Win32Code::ERROR_RESOURCE_FAILED, format!("its health check failed: {why}")))
+            .map_err(|why| Failure::failed(format!("its health check failed: {why}")))
     }
 }
 
@@ -125,7 +125,7 @@ async fn exit_failure(process: &mut dyn Process, exit: Exit, output_tail: &Outpu
         line if line.is_empty() => {}
         line => message.extend([": ", &line]),
     }
-    Failure::new(Win32Code::ERROR_RESOURCE_FAILED, message)
+    Failure::failed(message)
 }
 
 impl ResourceType for GenericApplication {

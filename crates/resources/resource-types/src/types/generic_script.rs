@@ -75,7 +75,7 @@ impl GenericScript {
         }
         let reason = tail.error();
         let message = if reason.is_empty() { format!("`{entry}` {exit}") } else { reason };
-        Err(Failure::new(Win32Code::ERROR_RESOURCE_FAILED, message))
+        Err(Failure::failed(message))
     }
 }
 

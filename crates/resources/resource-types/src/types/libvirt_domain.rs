@@ -82,7 +82,7 @@ impl LibvirtDomain {
 
     async fn prepare_incoming(&mut self, context: &Context) -> Result<(), Failure> {
         if self.definition().partition() != Some(partition(context)) {
-            return Err(failed("the domain was addressed to an earlier incarnation of this node"));
+            return Err(Failure::failed("the domain was addressed to an earlier incarnation of this node"));
         }
         for id in context.start.list(resource_schema::GROUP_DISKS) {
             context.disks().rescan(context, id).await?;
@@ -161,7 +161,7 @@ impl LibvirtDomain {
 
     fn ended(&self) -> Failure {
         let name = self.definition().name();
-        failed(format!(
+        Failure::failed(format!(
             "the domain was shut down or destroyed, or its QEMU has failed: /var/log/libvirt/qemu/{name}.log"
         ))
     }
@@ -186,7 +186,7 @@ impl LibvirtDomain {
         loop {
             let is_populated = self.is_populated();
             if self.is_incoming && (has_run && !is_populated || stage.get() != Some(Stage::Incoming)) {
-                return failed("it was cancelled, or the QEMU that received it has ended");
+                return Failure::failed("it was cancelled, or the QEMU that received it has ended");
             }
             if has_run && self.has_ended(context) {
                 return self.ended();
@@ -261,10 +261,6 @@ async fn wait_until(context: &Context, limit: Duration, interval: Duration, cond
         context.processes().sleep(interval).await;
     }
     true
-}
-
-fn failed(reason: impl Into<String>) -> Failure {
-    Failure::new(Win32Code::ERROR_RESOURCE_FAILED, reason)
 }
 
 impl From<libvirt::Error> for Failure {

@@ -97,10 +97,7 @@ impl SupervisorOutput {
         if self.error.borrow().is_none() {
             supervisor.output_received().await;
         }
-        Failure::new(
-            Win32Code::ERROR_RESOURCE_FAILED,
-            self.error.take().unwrap_or_else(|| format!("its supervisor {exit}")),
-        )
+        Failure::failed(self.error.take().unwrap_or_else(|| format!("its supervisor {exit}")))
     }
 }
 

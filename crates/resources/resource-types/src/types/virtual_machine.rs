@@ -168,8 +168,9 @@ impl VirtualMachine {
     /// Resumes the guest after its memory has arrived and the source has exited. A guest that stood still on the source
     /// arrives in that state.
     async fn resume(&self, context: &Context) -> Result<(), Failure> {
-        let cannot_resume =
-            |why: &dyn Display| failed(format!("the machine was migrated from another node but cannot resume: {why}"));
+        let cannot_resume = |why: &dyn Display| {
+            Failure::failed(format!("the machine was migrated from another node but cannot resume: {why}"))
+        };
         let command = match self.run_state(context).await.map_err(|error| cannot_resume(&error))? {
             RunState::Incoming => return Err(cannot_resume(&"its memory is incomplete")),
             RunState::Dead(why) => return Err(cannot_resume(&why)),
@@ -239,7 +240,7 @@ impl VirtualMachine {
             }
         };
         let command = match state.action() {
-            Action::Fail(why) => return Err(failed(why.to_owned())),
+            Action::Fail(why) => return Err(Failure::failed(why)),
             Action::Continue => Some(CONTINUE),
             Action::WakeUp => Some(WAKE_UP),
             Action::Wait => None,
@@ -278,7 +279,9 @@ impl VirtualMachine {
         let check = async |line: &str, timeout| self.run_check(context, line, timeout).await;
         match self.health.after_grace(context, self.health.run_check(context, check).await) {
             // A restart would lose the memory of a guest that was paused during the check.
-            Err(why) if self.check_run_state(context).await? => Err(failed(format!("its health check failed: {why}"))),
+            Err(why) if self.check_run_state(context).await? => {
+                Err(Failure::failed(format!("its health check failed: {why}")))
+            }
             _ => Ok(()),
         }
     }
@@ -287,13 +290,9 @@ impl VirtualMachine {
 /// Fails an attempt that is about to boot a guest which it should have resumed, so that the crash is reported.
 pub(super) fn check_no_memory_is_lost(context: &Context) -> Result<(), Failure> {
     match context.start.continues {
-        true => Err(failed("its memory was lost after the live migration, as in a power failure".into())),
+        true => Err(Failure::failed("its memory was lost after the live migration, as in a power failure")),
         false => Ok(()),
     }
-}
-
-fn failed(message: String) -> Failure {
-    Failure::new(Win32Code::ERROR_RESOURCE_FAILED, message)
 }
 
 async fn exit_failure(process: &mut dyn Process, exit: Exit, output_tail: &OutputTail) -> Failure {
@@ -304,7 +303,7 @@ async fn exit_failure(process: &mut dyn Process, exit: Exit, output_tail: &Outpu
         line if line.is_empty() => format!("QEMU {exit}"),
         line => format!("QEMU {exit}: {line}"),
     };
-    failed(message)
+    Failure::failed(message)
 }
 
 fn options(start: &Start) -> Result<Vec<String>, ConfigError> {

@@ -34,5 +34,5 @@ pub(super) async fn check(context: &Context, check: FileSystemCheck, device: &st
         Exit::Status(status) if status & UNCORRECTED != 0 => "has errors that fsck cannot repair automatically",
         _ => "could not be checked",
     };
-    Err(Failure::new(Win32Code::ERROR_RESOURCE_FAILED, format!("the file system on {device} {message}: fsck {exit}")))
+    Err(Failure::failed(format!("the file system on {device} {message}: fsck {exit}")))
 }

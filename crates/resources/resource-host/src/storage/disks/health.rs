@@ -5,7 +5,6 @@ use super::multipath_key::MultipathKey;
 use super::{AttemptDisks, key, mount_points, peers};
 use block_device::operation::PathReport;
 use block_device::{Disk, DiskError, DiskErrorKind, DiskOperation, PathState, Stack, multipathd};
-use model::Win32Code;
 use resource_types::{Context, DiskSpec, Failure, Stopwatch, Stream};
 use std::cell::{Cell, RefCell};
 use std::collections::BTreeMap;
@@ -90,7 +89,7 @@ impl AttemptDisks {
             PathState::Running => Ok(()),
             _ => Err(unreachable("no path to the disk works")),
         });
-        result.map_err(|error| Failure::new(Win32Code::ERROR_RESOURCE_FAILED, error.message))
+        result.map_err(|error| Failure::failed(error.message))
     }
 
     fn check_mounts(&self, spec: &DiskSpec) -> Result<(), DiskError> {

@@ -6,7 +6,6 @@ use crate::context::shared_program::{SharedProgram, SharedProgramSpec};
 use crate::exec::output_tail::OutputTail;
 use crate::exec::short_command;
 use crate::{Context, Failure};
-use model::Win32Code;
 use resource_schema::types::file_share::{FILE_SHARE_ADDRESSES, GROUP_SERVER};
 use std::collections::BTreeSet;
 use std::fs;
@@ -56,7 +55,7 @@ async fn run(context: &Context, arguments: Vec<String>) -> Result<(), Failure> {
 }
 
 fn failed(why: impl std::fmt::Display) -> Failure {
-    Failure::new(Win32Code::ERROR_RESOURCE_FAILED, format!("the NFS server of its group has failed: {why}"))
+    Failure::failed(format!("the NFS server of its group has failed: {why}"))
 }
 
 pub(super) fn exit_failure(exit: Exit) -> Failure {

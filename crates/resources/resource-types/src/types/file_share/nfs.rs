@@ -63,7 +63,7 @@ impl Export {
     pub(crate) async fn publish(&self, context: &Context) -> Result<(), Failure> {
         if server_threads() == 0 {
             let message = "the kernel's NFS server is not running on this node: systemctl enable --now nfs-server";
-            return Err(Failure::new(Win32Code::ERROR_RESOURCE_FAILED, message));
+            return Err(Failure::failed(message));
         }
         for client in &self.clients {
             exportfs(context, &["-o", &self.options, &export_argument(client, &self.path)]).await?;
@@ -84,7 +84,7 @@ impl Export {
         }
         if is_exported(&export_table()?, &self.path) {
             let message = format!("{} is still exported: exportfs -v", self.path);
-            return Err(Failure::new(Win32Code::ERROR_RESOURCE_FAILED, message));
+            return Err(Failure::failed(message));
         }
         group_server::reload_all(context).await?;
         for client in close_files(context, &self.path).await {
@@ -94,13 +94,12 @@ impl Export {
     }
 
     pub(crate) fn check(&self) -> Result<(), Failure> {
-        let failed = |why: String| Err(Failure::new(Win32Code::ERROR_RESOURCE_FAILED, why));
         if server_threads() == 0 {
-            return failed("the kernel's NFS server has stopped".into());
+            return Err(Failure::failed("the kernel's NFS server has stopped"));
         }
         match is_exported(&export_table()?, &self.path) {
             true => Ok(()),
-            false => failed(format!("{} is not exported any more", self.path)),
+            false => Err(Failure::failed(format!("{} is not exported any more", self.path))),
         }
     }
 }
@@ -117,7 +116,7 @@ async fn exportfs(context: &Context, arguments: &[&str]) -> Result<(), Failure> 
         identity: Identity::default(),
     };
     let outcome = short_command::run(context, command, COMMAND_TIMEOUT).await;
-    outcome.map(drop).map_err(|error| Failure::new(Win32Code::ERROR_RESOURCE_FAILED, error.to_string()))
+    outcome.map(drop).map_err(Failure::failed)
 }
 
 /// Formats a `client:path` argument for `exportfs`. An IPv6 address goes in brackets, with its prefix length outside
@@ -131,8 +130,7 @@ fn export_argument(client: &str, path: &str) -> String {
 }
 
 fn export_table() -> Result<String, Failure> {
-    let unreadable =
-        |error| Failure::new(Win32Code::ERROR_RESOURCE_FAILED, format!("{EXPORT_TABLE} cannot be read: {error}"));
+    let unreadable = |error| Failure::failed(format!("{EXPORT_TABLE} cannot be read: {error}"));
     Ok(os::file::read_text_if_present(EXPORT_TABLE).map_err(unreadable)?.unwrap_or_default())
 }
 

@@ -99,7 +99,7 @@ impl SmbShare {
         if !context.start.list(OPTIONS).is_empty() {
             testparm::check_section(context, &self.section).await?;
         }
-        self.create_directories(context).await.map_err(failed)?;
+        self.create_directories(context).await.map_err(Failure::failed)?;
         let configuration = self.configuration();
         let command = ProcessCommand {
             program: program.display().to_string(),
@@ -164,7 +164,7 @@ impl SmbShare {
     }
 
     pub(crate) async fn check(&self, context: &Context) -> Result<(), Failure> {
-        self.probe(context).await.map_err(|why| failed(format!("smbd does not answer: {why}")))
+        self.probe(context).await.map_err(|why| Failure::failed(format!("smbd does not answer: {why}")))
     }
 
     /// Sends a command with `smbcontrol`. A failure is only logged, because `smbd` notices changes by itself within a
@@ -252,18 +252,14 @@ fn check_port(addresses: &[IpAddr]) -> Result<(), Failure> {
     };
     match addresses.iter().find(is_in_use) {
         None => Ok(()),
-        Some(address) => Err(failed(format!(
+        Some(address) => Err(Failure::failed(format!(
             "another program listens on port {PORT} of {address}; stop the machine's own Samba with `systemctl disable --now smbd` (Red Hat: smb)"
         ))),
     }
 }
 
 pub(crate) fn exit_failure(exit: Exit) -> Failure {
-    failed(format!("smbd {exit}; quorate resource log shows its output"))
-}
-
-fn failed(reason: impl ToString) -> Failure {
-    Failure::new(Win32Code::ERROR_RESOURCE_FAILED, reason.to_string())
+    Failure::failed(format!("smbd {exit}; quorate resource log shows its output"))
 }
 
 /// Derives a NetBIOS name of at most 15 letters, digits and hyphens.

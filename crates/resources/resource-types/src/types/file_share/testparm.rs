@@ -6,7 +6,6 @@ use crate::context::process::{Identity, ProcessCommand, Stream};
 use crate::exec::path_lookup::find_program;
 use crate::exec::short_command::{self, CommandError};
 use crate::{Context, Failure};
-use model::Win32Code;
 use std::cell::RefCell;
 use std::rc::Rc;
 use std::time::Duration;
@@ -18,8 +17,7 @@ const IGNORED: [&str; 2] = ["Unknown parameter", "Global parameter"];
 const FRAME: [&str; 2] = ["Load smb config", "Error loading services"];
 
 pub(super) async fn check_section(context: &Context, section: &str) -> Result<(), Failure> {
-    let unchecked =
-        |why: String| Failure::new(Win32Code::ERROR_RESOURCE_FAILED, format!("Options cannot be checked: {why}"));
+    let unchecked = |why: String| Failure::failed(format!("Options cannot be checked: {why}"));
     let program = find_program("testparm").ok_or_else(|| ConfigError::NotInstalled("testparm".into()))?;
     let directory = context.create_resource_directory()?;
     let file = directory.join("share.conf");

@@ -3,7 +3,6 @@
 
 use crate::context::probe::ProbeResponder;
 use crate::{Context, Failure};
-use model::Win32Code;
 use resource_schema::Start;
 use resource_schema::types::ip_address::{PROBE_PORT, PROBE_THRESHOLD};
 use std::collections::VecDeque;
@@ -52,7 +51,7 @@ impl LoadBalancerProbes {
                     "the load balancer has missed {} probes of port {} ({PROBE_THRESHOLD})",
                     self.timing.threshold, self.port
                 );
-                return Failure::new(Win32Code::ERROR_RESOURCE_FAILED, message);
+                return Failure::failed(message);
             }
         }
     }

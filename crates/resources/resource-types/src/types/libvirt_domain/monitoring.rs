@@ -1,7 +1,7 @@
 //! Checks a running domain. What libvirt cannot answer is a warning, because the domain runs without libvirt.
 
 use super::attempt_programs::{COMMAND_TIMEOUT, virsh};
-use super::{failed, preparation, stage_file};
+use super::{preparation, stage_file};
 use crate::context::process::{Identity, ProcessCommand, Stream};
 use crate::exec::command_line::split_command_line;
 use crate::exec::health_check::{CheckError, Health};
@@ -68,7 +68,7 @@ impl Observer {
         let state = virsh.state(uuid).await;
         let was_migrating = replace(&mut self.was_migrating, matches!(state, Ok(DomainState::PausedByMigration)));
         let problem = match state {
-            Ok(DomainState::Crashed) => return Err(failed("the operating system of the machine has crashed")),
+            Ok(DomainState::Crashed) => return Err(Failure::failed("the operating system of the machine has crashed")),
             Ok(DomainState::Running | DomainState::ShutOff) => None,
             Ok(DomainState::PausedByMigration) => {
                 // A libvirt that was restarted during the last step of a migration leaves the domain paused.
@@ -105,7 +105,7 @@ impl Observer {
         match health {
             // The machine may have been paused, or libvirt stopped, while the check ran.
             Err(why) if virsh.state(uuid).await.is_ok_and(|state| state == DomainState::Running) => {
-                Err(failed(format!("its health check failed: {why}")))
+                Err(Failure::failed(format!("its health check failed: {why}")))
             }
             _ => Ok(()),
         }

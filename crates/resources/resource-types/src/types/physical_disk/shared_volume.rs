@@ -61,7 +61,7 @@ impl ServedVolume {
             }
             match first_of(exits).await {
                 ProcessExit::Server(exit) => {
-                    return Failure::new(Win32Code::ERROR_RESOURCE_FAILED, format!("the server of the volume {exit}"));
+                    return Failure::failed(format!("the server of the volume {exit}"));
                 }
                 ProcessExit::Freeze => self.report_thawed(context),
             }
