@@ -1,6 +1,6 @@
 //! Serves, freezes and thaws a shared volume through `quorate resource-volume` processes, which belong to the attempt.
 
-use crate::storage::disks::command::{command, wait_for_exit};
+use crate::storage::disks::command::wait_for_exit;
 use crate::subcommands;
 use model::Win32Code;
 use resource_types::context::process::LineReceiver;
@@ -102,8 +102,8 @@ fn build_command(request: &VolumeOperation) -> Result<(ProcessCommand, Rc<Volume
         Stream::Stdout if line.trim() == READY => captured.ready.notify_one(),
         _ => line.trim().clone_into(&mut captured.error.borrow_mut()),
     });
-    let arguments = std::iter::once(subcommands::VOLUME.to_owned()).chain(request.to_args()).collect();
-    Ok((command(program.display().to_string(), arguments, receive_line), output))
+    let arguments = std::iter::once(subcommands::VOLUME.to_owned()).chain(request.to_args());
+    Ok((ProcessCommand { receive_line, ..ProcessCommand::new(program.display(), arguments) }, output))
 }
 
 /// Abandons the shared volumes at the end of this incarnation. Pending I/O on them fails, so that it cannot keep

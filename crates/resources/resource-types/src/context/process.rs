@@ -34,6 +34,20 @@ pub struct ProcessCommand {
     pub identity: Identity,
 }
 
+impl ProcessCommand {
+    /// Creates a command that runs in `/` as the user of the service, and whose output is discarded.
+    pub fn new(program: impl ToString, arguments: impl IntoIterator<Item: ToString>) -> ProcessCommand {
+        ProcessCommand {
+            program: program.to_string(),
+            arguments: arguments.into_iter().map(|argument| argument.to_string()).collect(),
+            directory: "/".into(),
+            environment: Vec::new(),
+            receive_line: Rc::new(|_, _| {}),
+            identity: Identity::default(),
+        }
+    }
+}
+
 /// The user that a program runs as, and its resource limits. The default is the user and the limits of the service.
 #[derive(Clone, PartialEq, Eq, Default, Debug)]
 pub struct Identity {

@@ -5,10 +5,9 @@
 //! timeout.
 
 use crate::context::Context;
-use crate::context::process::{Identity, ProcessCommand};
+use crate::context::process::ProcessCommand;
 use crate::exec::short_command::{self, CommandError};
 use std::path::Path;
-use std::rc::Rc;
 use std::time::Duration;
 
 pub(crate) struct UserPath<'a> {
@@ -40,12 +39,8 @@ impl<'a> UserPath<'a> {
     /// Runs a program with the path as its last argument, and returns the last line of its output.
     pub(crate) async fn run(&self, program: &str, arguments: &[&str]) -> Result<String, PathError> {
         let command = ProcessCommand {
-            program: program.to_owned(),
-            arguments: arguments.iter().copied().chain([self.path.as_str()]).map(str::to_owned).collect(),
-            directory: "/".into(),
             environment: vec![("LC_ALL".into(), "C".into())],
-            receive_line: Rc::new(|_, _| {}),
-            identity: Identity::default(),
+            ..ProcessCommand::new(program, arguments.iter().copied().chain([self.path.as_str()]))
         };
         let timed_out = PathError::TimedOut { path: self.path.clone() };
         let running = short_command::try_run(self.context, command, self.timeout);

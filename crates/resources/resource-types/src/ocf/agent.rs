@@ -9,7 +9,7 @@ mod promotion;
 use super::clone_environment::clone_variables;
 use super::parameters::parameters;
 use crate::config_error::ConfigError;
-use crate::context::process::{Exit, Identity, LineReceiver, ProcessCommand, Signal, Stream};
+use crate::context::process::{Exit, LineReceiver, ProcessCommand, Signal, Stream};
 use crate::exec::output_tail::OutputTail;
 use crate::{Call, Context, Failure, ResourceType};
 use model::{Value, Win32Code, limit};
@@ -174,12 +174,10 @@ impl OcfAgent {
         ];
         let (tail, exit_reason) = (OutputTail::default(), Rc::<RefCell<Option<String>>>::default());
         let command = ProcessCommand {
-            program: agent.path().display().to_string(),
-            arguments: vec![action.name().to_owned()],
             directory,
             environment: environment.into_iter().flatten().collect(),
             receive_line: tail.record(capture_exit_reason(context.log_lines(), Rc::clone(&exit_reason))),
-            identity: Identity::default(),
+            ..ProcessCommand::new(agent.path().display(), [action.name()])
         };
         let (mut process, exit) =
             if !matches!(action, Action::Start | Action::Stop | Action::Reload | Action::ReloadAgent) {

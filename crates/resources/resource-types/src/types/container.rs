@@ -6,7 +6,7 @@
 //! incarnation. The engine starts the container once and never restarts it.
 
 use crate::config_error::ConfigError;
-use crate::context::process::{Exit, Identity, LineReceiver, Process, ProcessCommand};
+use crate::context::process::{Exit, LineReceiver, Process, ProcessCommand};
 use crate::context::system_service::HeldCgroup;
 use crate::exec::command_line::split_command_line;
 use crate::exec::health_check::{CheckError, Health};
@@ -77,12 +77,9 @@ impl Container {
         // Force podman to use plain cgroup paths, whatever its configuration says.
         let all = if self.is_podman() { &["--cgroup-manager=cgroupfs"][..] } else { &[] };
         ProcessCommand {
-            program: self.engine.clone(),
-            arguments: all.iter().chain(args).map(|arg| (*arg).to_owned()).collect(),
-            directory: "/".into(),
             environment: context.environment(),
             receive_line,
-            identity: Identity::default(),
+            ..ProcessCommand::new(&self.engine, all.iter().chain(args))
         }
     }
 

@@ -9,7 +9,7 @@ use crate::context::process::{LineReceiver, ProcessCommand, Stream};
 use crate::exec::OWN_PROGRAM;
 use crate::exec::short_command::{self, CommandError};
 use crate::mount_properties;
-use crate::{Call, Context, Failure, Identity, ResourceType};
+use crate::{Call, Context, Failure, ResourceType};
 use resource_schema::types::drbd::DRBD_RESOURCE;
 use resource_schema::types::physical_disk::MOUNT_POINTS;
 use std::cell::RefCell;
@@ -71,14 +71,7 @@ async fn run(
     args: &[&str],
     receive_line: LineReceiver,
 ) -> Result<String, CommandError> {
-    let command = ProcessCommand {
-        program: program.to_owned(),
-        arguments: args.iter().map(|arg| (*arg).to_owned()).collect(),
-        directory: "/".into(),
-        environment: Vec::new(),
-        receive_line,
-        identity: Identity::default(),
-    };
+    let command = ProcessCommand { receive_line, ..ProcessCommand::new(program, args) };
     short_command::run(context, command, COMMAND_TIMEOUT).await
 }
 

@@ -1,7 +1,7 @@
 //! `File Share Witness`: a directory on a share that every node has mounted. The service writes the witness data
 //! (docs/decisions/0015-witness.md); the resource only reports whether the directory is reachable.
 
-use crate::context::process::{Identity, ProcessCommand};
+use crate::context::process::ProcessCommand;
 use crate::{Call, Context, Failure, ResourceType};
 use model::Win32Code;
 use resource_schema::types::file_share_witness::SHARE_PATH;
@@ -17,14 +17,8 @@ impl FileShareWitness {
     /// Checks that the directory is writable. Uses a subprocess, because access to a hung share blocks.
     async fn check(&self, context: &Context) -> Result<(), Failure> {
         let path = context.start.text(SHARE_PATH);
-        let command = ProcessCommand {
-            program: "/usr/bin/test".into(),
-            arguments: vec!["-w".into(), path.into()],
-            directory: "/".into(),
-            environment: Vec::new(),
-            receive_line: context.log_lines(),
-            identity: Identity::default(),
-        };
+        let command =
+            ProcessCommand { receive_line: context.log_lines(), ..ProcessCommand::new("/usr/bin/test", ["-w", path]) };
         let mut process = context.start_process(command).await?;
         if process.exited().await.success() {
             return Ok(());

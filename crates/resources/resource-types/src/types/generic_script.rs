@@ -10,7 +10,7 @@
 //! unlocks it. A locked resource is neither moved nor taken offline, unless a request overrides the lock. The last such
 //! line of a call wins.
 
-use crate::context::process::{Identity, LineReceiver, ProcessCommand, Signal, Stream};
+use crate::context::process::{LineReceiver, ProcessCommand, Signal, Stream};
 use crate::exec::output_tail::OutputTail;
 use crate::{Call, Context, Failure, ResourceType};
 use model::Win32Code;
@@ -51,12 +51,10 @@ impl GenericScript {
         let (tail, locked) = (OutputTail::default(), Rc::new(Cell::new(None)));
         let lines = capture_lock(context.log_lines_as_progress(), Rc::clone(&locked));
         let command = ProcessCommand {
-            program: path.to_owned(),
-            arguments: vec![entry.to_owned()],
             directory,
             environment: context.environment(),
             receive_line: tail.record(lines),
-            identity: Identity::default(),
+            ..ProcessCommand::new(path, [entry])
         };
         let mut process = context.start_process(command).await?;
         let exit = process.exited().await;

@@ -2,7 +2,7 @@
 //! the service. The resource is online while the supervisor responds, also during a base backup.
 
 use crate::config_error::ConfigError;
-use crate::context::process::{Exit, Identity, Process, ProcessCommand, Signal, Stream};
+use crate::context::process::{Exit, Process, ProcessCommand, Signal, Stream};
 use crate::exec::OWN_PROGRAM;
 use crate::{Call, Context, Failure, ResourceType};
 use model::Win32Code;
@@ -59,16 +59,13 @@ impl Replica {
     async fn start(&mut self, context: &Context) -> Result<(), Failure> {
         let (output, log) = (Rc::clone(&self.output), context.log_lines());
         let command = ProcessCommand {
-            program: OWN_PROGRAM.into(),
-            arguments: vec![SUPERVISOR_COMMAND.into()],
-            directory: "/".into(),
             environment: context.environment(),
             receive_line: Rc::new(move |stream, line| match (stream, line.strip_prefix(ERROR_PREFIX)) {
                 (Stream::Stdout, Some(error)) => drop(output.error.replace(Some(error.into()))),
                 (Stream::Stdout, _) if line == HEARTBEAT_LINE => output.has_heartbeat.set(true),
                 _ => log(stream, line),
             }),
-            identity: Identity::default(),
+            ..ProcessCommand::new(OWN_PROGRAM, [SUPERVISOR_COMMAND])
         };
         self.supervisor = Some(context.start_process(command).await?);
         self.await_heartbeat(Duration::MAX).await

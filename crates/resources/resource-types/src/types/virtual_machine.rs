@@ -12,7 +12,7 @@ mod sandbox;
 
 use crate::config_error::ConfigError;
 use crate::context::disk::DiskSpec;
-use crate::context::process::{Exit, Identity, LineReceiver, Process, ProcessCommand, Stream};
+use crate::context::process::{Exit, LineReceiver, Process, ProcessCommand, Stream};
 use crate::exec::command_line::split_command_line;
 use crate::exec::health_check::{CheckError, Health};
 use crate::exec::output_tail::OutputTail;
@@ -94,14 +94,7 @@ impl VirtualMachine {
     }
 
     fn command(&self, program: &str, arguments: &[String], receive_line: LineReceiver) -> ProcessCommand {
-        ProcessCommand {
-            program: program.to_owned(),
-            arguments: arguments.to_vec(),
-            directory: self.directory.clone(),
-            environment: Vec::new(),
-            receive_line,
-            identity: Identity::default(),
-        }
+        ProcessCommand { directory: self.directory.clone(), receive_line, ..ProcessCommand::new(program, arguments) }
     }
 
     async fn run_check(&self, context: &Context, line: &str, timeout: Duration) -> Result<(), CheckError> {

@@ -6,7 +6,7 @@ use block_device::{DiskError, DiskErrorKind, DiskOperation};
 use model::{Win32Code, shell_word};
 use resource_schema::types::physical_disk::LUKS_PASSPHRASE;
 use resource_types::context::process::LineReceiver;
-use resource_types::{Context, Exit, Failure, Identity, Process, ProcessCommand, Stream};
+use resource_types::{Context, Exit, Failure, Process, ProcessCommand, Stream};
 use serde::de::DeserializeOwned;
 use std::cell::{Cell, RefCell};
 use std::rc::Rc;
@@ -74,12 +74,7 @@ pub(crate) fn own_command(arguments: Vec<String>, receive_line: LineReceiver) ->
     let program = subcommands::own_program().map_err(|error| {
         Failure::new(Win32Code::ERROR_RESMON_CREATE_FAILED, format!("the quorate executable cannot be found: {error}"))
     })?;
-    Ok(command(program.display().to_string(), arguments, receive_line))
-}
-
-pub(crate) fn command(program: String, arguments: Vec<String>, receive_line: LineReceiver) -> ProcessCommand {
-    let (directory, environment, identity) = ("/".into(), Vec::new(), Identity::default());
-    ProcessCommand { program, arguments, directory, environment, receive_line, identity }
+    Ok(ProcessCommand { receive_line, ..ProcessCommand::new(program.display(), arguments) })
 }
 
 pub(crate) async fn wait_for_exit(context: &Context, process: &mut dyn Process) -> Exit {

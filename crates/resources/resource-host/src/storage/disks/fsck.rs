@@ -1,8 +1,8 @@
 //! Checks a file system before it is mounted.
 
-use super::command::{command, wait_for_exit};
+use super::command::wait_for_exit;
 use model::Win32Code;
-use resource_types::{Context, Exit, Failure, FileSystemCheck, Stream};
+use resource_types::{Context, Exit, Failure, FileSystemCheck, ProcessCommand, Stream};
 
 /// Bits in the exit status of `fsck` (fsck(8)). The two lowest ones say that errors were corrected.
 const CORRECTED: i32 = 1 | 2;
@@ -17,8 +17,9 @@ pub(super) async fn check(context: &Context, check: FileSystemCheck, device: &st
         FileSystemCheck::Always => &["-T", "-a", "-f"],
     };
     let device = format!("/dev/{device}");
-    let arguments = flags.iter().copied().chain([device.as_str()]).map(str::to_owned).collect();
-    let exit = match context.start_process(command("fsck".into(), arguments, context.log_lines())).await {
+    let arguments = flags.iter().copied().chain([device.as_str()]);
+    let command = ProcessCommand { receive_line: context.log_lines(), ..ProcessCommand::new("fsck", arguments) };
+    let exit = match context.start_process(command).await {
         Err(failure) if failure.code == Win32Code::ERROR_FILE_NOT_FOUND && check != FileSystemCheck::Always => {
             Exit::Status(OPERATIONAL_ERROR)
         }

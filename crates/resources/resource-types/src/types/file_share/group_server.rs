@@ -1,7 +1,7 @@
 //! The NFS server of a group: one `quorate resource-volume` for all its NFS shares. It serves what [`super::nfs`]
 //! exports, under a name that moves with the group.
 
-use crate::context::process::{Exit, Identity, ProcessCommand};
+use crate::context::process::{Exit, ProcessCommand};
 use crate::context::shared_program::{SharedProgram, SharedProgramSpec};
 use crate::exec::output_tail::OutputTail;
 use crate::exec::short_command;
@@ -35,14 +35,7 @@ pub(super) fn control_directories(context: &Context) -> Vec<PathBuf> {
 }
 
 fn command(arguments: impl IntoIterator<Item = String>) -> ProcessCommand {
-    ProcessCommand {
-        program: OWN_PROGRAM.to_owned(),
-        arguments: std::iter::once("resource-volume".to_owned()).chain(arguments).collect(),
-        directory: "/".into(),
-        environment: Vec::new(),
-        receive_line: Rc::new(|_, _| {}),
-        identity: Identity::default(),
-    }
+    ProcessCommand::new(OWN_PROGRAM, std::iter::once("resource-volume".to_owned()).chain(arguments))
 }
 
 /// Returns the arguments of an operation on this group's server.

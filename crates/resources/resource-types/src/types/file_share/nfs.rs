@@ -6,7 +6,7 @@
 
 use super::{group_server, shared_path};
 use crate::config_error::ConfigError;
-use crate::context::process::{Identity, ProcessCommand, Stream};
+use crate::context::process::{ProcessCommand, Stream};
 use crate::exec::path_lookup::find_program;
 use crate::exec::short_command;
 use crate::exec::user_path::UserPath;
@@ -17,7 +17,6 @@ use resource_schema::types::file_share::{CLIENTS, OPTIONS, READ_ONLY};
 use std::fs;
 use std::os::unix::fs::MetadataExt;
 use std::path::Path;
-use std::rc::Rc;
 use std::time::Duration;
 
 /// The table of current exports. Each line has a path, a tab, and a client with its options.
@@ -107,14 +106,7 @@ impl Export {
 async fn exportfs(context: &Context, arguments: &[&str]) -> Result<(), Failure> {
     let missing = "this node has no exportfs: install the package nfs-kernel-server (Debian) or nfs-utils (Red Hat)";
     let program = find_program("exportfs").ok_or_else(|| Failure::new(Win32Code::ERROR_FILE_NOT_FOUND, missing))?;
-    let command = ProcessCommand {
-        program: program.display().to_string(),
-        arguments: arguments.iter().map(|arg| (*arg).to_owned()).collect(),
-        directory: "/".into(),
-        environment: Vec::new(),
-        receive_line: Rc::new(|_, _| {}),
-        identity: Identity::default(),
-    };
+    let command = ProcessCommand::new(program.display(), arguments);
     let outcome = short_command::run(context, command, COMMAND_TIMEOUT).await;
     outcome.map(drop).map_err(Failure::failed)
 }

@@ -6,7 +6,7 @@ use super::{shared_path, testparm};
 use crate::address_providers::providers;
 use crate::config_error::ConfigError;
 use crate::context::probe::{ProbeError, ProbeTarget};
-use crate::context::process::{Exit, Identity, ProcessCommand, Stream};
+use crate::context::process::{Exit, ProcessCommand, Stream};
 use crate::context::shared_program::{SharedProgram, SharedProgramSpec};
 use crate::exec::path_lookup::find_program;
 use crate::exec::short_command;
@@ -101,19 +101,10 @@ impl SmbShare {
         }
         self.create_directories(context).await.map_err(Failure::failed)?;
         let configuration = self.configuration();
-        let command = ProcessCommand {
-            program: program.display().to_string(),
-            arguments: vec![
-                "--foreground".into(),
-                "--no-process-group".into(),
-                "--debug-stdout".into(),
-                format!("--configfile={}", configuration.display()),
-            ],
-            directory: "/".into(),
-            environment: Vec::new(),
-            receive_line: context.log_lines(),
-            identity: Identity::default(),
-        };
+        let file_option = format!("--configfile={}", configuration.display());
+        let arguments = ["--foreground", "--no-process-group", "--debug-stdout", &file_option];
+        let command =
+            ProcessCommand { receive_line: context.log_lines(), ..ProcessCommand::new(program.display(), arguments) };
         let (group, name, section, header) =
             (context.start.group, self.name.clone(), self.section.clone(), self.global_section());
         let addresses = self.addresses.clone();
@@ -173,14 +164,7 @@ impl SmbShare {
         let Some(program) = find_program("smbcontrol") else { return };
         let configuration = format!("--configfile={}", self.configuration().display());
         let arguments = [&[configuration.as_str(), "smbd"], args].concat();
-        let command = ProcessCommand {
-            program: program.display().to_string(),
-            arguments: arguments.into_iter().map(str::to_owned).collect(),
-            directory: "/".into(),
-            environment: Vec::new(),
-            receive_line: Rc::new(|_, _| {}),
-            identity: Identity::default(),
-        };
+        let command = ProcessCommand::new(program.display(), arguments);
         let result = short_command::run(context, command, CONTROL_TIMEOUT).await;
         if let Err(why) = result
             // The other shares may be stopping the server right now.

@@ -2,7 +2,7 @@
 //! one invalid value, and ignores a mistyped name, even that of a restriction such as `valid users`.
 
 use crate::config_error::ConfigError;
-use crate::context::process::{Identity, ProcessCommand, Stream};
+use crate::context::process::{ProcessCommand, Stream};
 use crate::exec::path_lookup::find_program;
 use crate::exec::short_command::{self, CommandError};
 use crate::{Context, Failure};
@@ -25,16 +25,12 @@ pub(super) async fn check_section(context: &Context, section: &str) -> Result<()
     let messages = Rc::<RefCell<Vec<String>>>::default();
     let received = Rc::clone(&messages);
     let command = ProcessCommand {
-        program: program.display().to_string(),
-        arguments: vec!["--suppress-prompt".into(), "--skip-logic-checks".into(), file.display().to_string()],
-        directory: "/".into(),
-        environment: Vec::new(),
         receive_line: Rc::new(move |stream, line| {
             if stream == Stream::Stderr && !starts_with_any(line, &FRAME) {
                 received.borrow_mut().push(line.to_owned());
             }
         }),
-        identity: Identity::default(),
+        ..ProcessCommand::new(program.display(), ["--suppress-prompt", "--skip-logic-checks", &file.to_string_lossy()])
     };
     let result = short_command::run(context, command, TIMEOUT).await;
     // A file that stays is overwritten by the next start.

@@ -1,7 +1,7 @@
 //! Runs `virsh` and other programs as processes of an attempt, which start only under the lease.
 
 use crate::Context;
-use crate::context::process::{Identity, LineReceiver, ProcessCommand, Stream};
+use crate::context::process::{LineReceiver, ProcessCommand, Stream};
 use crate::exec::short_command::{self, CommandError};
 use libvirt::{Error, Programs, Virsh};
 use std::cell::RefCell;
@@ -24,14 +24,8 @@ impl Programs for AttemptPrograms<'_> {
         let receive_line: LineReceiver = Rc::new(move |stream, line| {
             captured.borrow_mut()[usize::from(stream != Stream::Stdout)].extend([line, "\n"])
         });
-        let command = ProcessCommand {
-            program: program.to_owned(),
-            arguments: arguments.iter().map(|argument| (*argument).to_owned()).collect(),
-            directory: "/".into(),
-            environment: vec![("LC_ALL".into(), "C".into())],
-            receive_line,
-            identity: Identity::default(),
-        };
+        let environment = vec![("LC_ALL".into(), "C".into())];
+        let command = ProcessCommand { environment, receive_line, ..ProcessCommand::new(program, arguments) };
         let why = format!("`{program} {}` does not answer", arguments.join(" "));
         let result = self.0.waiting(why, short_command::run(self.0, command, timeout)).await;
         let [stdout, stderr] = output.take();

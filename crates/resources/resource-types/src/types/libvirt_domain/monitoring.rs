@@ -2,7 +2,7 @@
 
 use super::attempt_programs::{COMMAND_TIMEOUT, virsh};
 use super::{preparation, stage_file};
-use crate::context::process::{Identity, ProcessCommand, Stream};
+use crate::context::process::{ProcessCommand, Stream};
 use crate::exec::command_line::split_command_line;
 use crate::exec::health_check::{CheckError, Health};
 use crate::exec::short_command;
@@ -14,7 +14,6 @@ use model::{Win32Code, shell_word};
 use resource_schema::types::libvirt_domain::CANNOT_RESTART;
 use std::collections::BTreeMap;
 use std::mem::replace;
-use std::rc::Rc;
 
 /// The HealthCheck value that asks the QEMU guest agent.
 const GUEST_AGENT: &str = "guest-agent";
@@ -167,15 +166,9 @@ pub(super) async fn check_health(
         if line == GUEST_AGENT {
             return Ok(virsh(context, timeout).ping_guest_agent(definition.uuid()).await?);
         }
-        let mut arguments = split_command_line(line)?;
-        let command = ProcessCommand {
-            program: arguments.remove(0),
-            arguments,
-            directory: context.resource_directory(),
-            environment: Vec::new(),
-            receive_line: Rc::new(|_, _| {}),
-            identity: Identity::default(),
-        };
+        let argv = split_command_line(line)?;
+        let command =
+            ProcessCommand { directory: context.resource_directory(), ..ProcessCommand::new(&argv[0], &argv[1..]) };
         short_command::run(context, command, timeout).await?;
         Ok(())
     };

@@ -6,14 +6,13 @@
 
 use crate::config_error::ConfigError;
 use crate::context::Context;
-use crate::context::process::{Exit, Identity, ProcessCommand};
+use crate::context::process::{Exit, ProcessCommand};
 use crate::exec::short_command;
 use model::ResourceId;
 use resource_schema::types::virtual_machine::SANDBOX;
 use std::fs::{Permissions, metadata, set_permissions};
 use std::os::unix::fs::{MetadataExt, PermissionsExt, chown};
 use std::path::Path;
-use std::rc::Rc;
 use std::time::Duration;
 
 /// The first of 2^24 user and group ids that neither accounts nor containers get by default. Each machine has its own.
@@ -97,14 +96,7 @@ impl Sandbox {
         let empty = ["-machine", "none", "-nodefaults", "-display", "none", "-monitor", "stdio"].map(str::to_owned);
         let (program, arguments) = self.command_line(qemu, &empty);
         let script = ["-c".to_owned(), r#"echo quit | "$0" "$@""#.to_owned(), program];
-        let command = ProcessCommand {
-            program: "sh".to_owned(),
-            arguments: script.into_iter().chain(arguments).collect(),
-            directory: "/".into(),
-            environment: Vec::new(),
-            receive_line: Rc::new(|_, _| {}),
-            identity: Identity::default(),
-        };
+        let command = ProcessCommand::new("sh", script.into_iter().chain(arguments));
         short_command::run(context, command, PROBE_TIMEOUT).await.map(drop).map_err(|error| error.to_string())
     }
 
