@@ -86,11 +86,16 @@ pub trait ResourceType {
     /// The cheap check, run every LooksAlivePollInterval. A failure triggers `is_alive` at once.
     fn looks_alive<'a>(&'a mut self, context: &'a Context) -> Call<'a, Result<(), Failure>>;
 
-    /// The thorough check, run every IsAlivePollInterval. A failure fails the resource.
-    fn is_alive<'a>(&'a mut self, context: &'a Context) -> Call<'a, Result<(), Failure>>;
+    /// The thorough check, run every IsAlivePollInterval. A failure fails the resource. The default repeats the
+    /// cheap check.
+    fn is_alive<'a>(&'a mut self, context: &'a Context) -> Call<'a, Result<(), Failure>> {
+        self.looks_alive(context)
+    }
 
     /// Frees what `open` acquired.
-    fn close<'a>(&'a mut self, context: &'a Context) -> Call<'a, ()>;
+    fn close<'a>(&'a mut self, _context: &'a Context) -> Call<'a, ()> {
+        Box::pin(async {})
+    }
 
     /// Returns true if the online resource can switch to these private properties without a restart.
     fn can_reconfigure(&self, _context: &Context, _properties: &[(String, Value)]) -> bool {

@@ -31,12 +31,4 @@ impl ResourceType for Placeholder {
     fn looks_alive<'a>(&'a mut self, _context: &'a Context) -> Call<'a, Result<(), Failure>> {
         succeed()
     }
-
-    fn is_alive<'a>(&'a mut self, _context: &'a Context) -> Call<'a, Result<(), Failure>> {
-        succeed()
-    }
-
-    fn close<'a>(&'a mut self, _context: &'a Context) -> Call<'a, ()> {
-        Box::pin(async {})
-    }
 }

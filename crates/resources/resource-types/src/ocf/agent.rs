@@ -373,8 +373,4 @@ impl ResourceType for OcfAgent {
         };
         Box::pin(self.expect(context, action, |status| status == exit_status::SUCCESS))
     }
-
-    fn close<'a>(&'a mut self, _context: &'a Context) -> Call<'a, ()> {
-        Box::pin(async {})
-    }
 }

@@ -274,10 +274,6 @@ impl ResourceType for Container {
         Box::pin(self.check(context))
     }
 
-    fn is_alive<'a>(&'a mut self, context: &'a Context) -> Call<'a, Result<(), Failure>> {
-        Box::pin(self.check(context))
-    }
-
     /// Removes a killed container, whose name and ports the engine would otherwise keep.
     fn close<'a>(&'a mut self, context: &'a Context) -> Call<'a, ()> {
         Box::pin(async {

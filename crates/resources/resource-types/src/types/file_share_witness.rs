@@ -58,8 +58,4 @@ impl ResourceType for FileShareWitness {
     fn is_alive<'a>(&'a mut self, context: &'a Context) -> Call<'a, Result<(), Failure>> {
         Box::pin(self.check(context))
     }
-
-    fn close<'a>(&'a mut self, _context: &'a Context) -> Call<'a, ()> {
-        Box::pin(async {})
-    }
 }

@@ -158,10 +158,6 @@ impl ResourceType for GenericApplication {
         Box::pin(self.check(context))
     }
 
-    fn is_alive<'a>(&'a mut self, context: &'a Context) -> Call<'a, Result<(), Failure>> {
-        Box::pin(self.check(context))
-    }
-
     fn close<'a>(&'a mut self, _context: &'a Context) -> Call<'a, ()> {
         Box::pin(async {
             self.process = None;

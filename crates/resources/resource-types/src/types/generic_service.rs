@@ -92,10 +92,6 @@ impl ResourceType for GenericService {
         Box::pin(self.check())
     }
 
-    fn is_alive<'a>(&'a mut self, _context: &'a Context) -> Call<'a, Result<(), Failure>> {
-        Box::pin(self.check())
-    }
-
     fn close<'a>(&'a mut self, _context: &'a Context) -> Call<'a, ()> {
         Box::pin(async { self.running = None })
     }

@@ -277,10 +277,6 @@ impl ResourceType for IpAddress {
         Box::pin(async { self.check() })
     }
 
-    fn is_alive<'a>(&'a mut self, _context: &'a Context) -> Call<'a, Result<(), Failure>> {
-        Box::pin(async { self.check() })
-    }
-
     fn close<'a>(&'a mut self, _context: &'a Context) -> Call<'a, ()> {
         Box::pin(async { self.release() })
     }

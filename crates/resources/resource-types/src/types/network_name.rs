@@ -233,14 +233,6 @@ impl ResourceType for NetworkName {
         Box::pin(async { Ok(()) })
     }
 
-    fn is_alive<'a>(&'a mut self, _context: &'a Context) -> Call<'a, Result<(), Failure>> {
-        Box::pin(async { Ok(()) })
-    }
-
-    fn close<'a>(&'a mut self, _context: &'a Context) -> Call<'a, ()> {
-        Box::pin(async {})
-    }
-
     /// Changes to properties that only the cluster sets do not count.
     fn can_reconfigure(&self, context: &Context, properties: &[(String, Value)]) -> bool {
         let new = Start { properties: properties.to_vec(), ..context.start.clone() };

@@ -135,10 +135,6 @@ impl ResourceType for Replica {
         Box::pin(self.await_heartbeat(Duration::from_millis(context.start.dword(RESPONSE_TIMEOUT, u32::MAX).into())))
     }
 
-    fn close<'a>(&'a mut self, _context: &'a Context) -> Call<'a, ()> {
-        Box::pin(async {})
-    }
-
     fn watch_failure<'a>(&'a mut self, _context: &'a Context) -> Option<Call<'a, Failure>> {
         let (supervisor, output) = (self.supervisor.as_mut()?, &self.output);
         Some(Box::pin(async move {

@@ -209,14 +209,6 @@ impl ResourceType for ScheduledTask {
         Box::pin(async { Ok(()) })
     }
 
-    fn is_alive<'a>(&'a mut self, context: &'a Context) -> Call<'a, Result<(), Failure>> {
-        self.looks_alive(context)
-    }
-
-    fn close<'a>(&'a mut self, _context: &'a Context) -> Call<'a, ()> {
-        Box::pin(async {})
-    }
-
     fn watch_failure<'a>(&'a mut self, context: &'a Context) -> Option<Call<'a, Failure>> {
         Some(Box::pin(self.follow_schedule(context)))
     }
