@@ -3,7 +3,7 @@
 use super::Session;
 use crate::exit_status::Failure;
 use crate::outcome::Outcome;
-use crate::render::{Cell, Column, table};
+use crate::render::{Cell, Table};
 use crate::view::MatchView;
 use client::SearchMatch;
 
@@ -15,8 +15,11 @@ pub(super) async fn run(session: &Session<'_>, text: &str, limit: u32) -> Result
     let view = |SearchMatch { kind, id, name, property, value, .. }| MatchView { kind, id, name, property, value };
     let views = Vec::from_iter(found.matches.into_iter().map(view));
     Ok(Outcome::new(views, move |views, page| {
-        let columns = [Column::fixed("KIND"), Column::name("NAME"), Column::fixed("PROPERTY"), Column::text("VALUE")];
-        let rows = views.iter().map(|it| [&it.kind, &it.name, &it.property, &it.value].map(Cell::new).into());
-        if views.is_empty() { "No matches.".into() } else { table(page, &columns, &Vec::from_iter(rows)) }
+        let table = Table::of(views)
+            .fixed("KIND", |found| Cell::new(&found.kind))
+            .name("NAME", |found| Cell::new(&found.name))
+            .fixed("PROPERTY", |found| Cell::new(&found.property))
+            .text("VALUE", |found| Cell::new(&found.value));
+        if views.is_empty() { "No matches.".into() } else { table.render(page) }
     }))
 }

@@ -6,7 +6,7 @@ use crate::connection::LOCAL_SOCKET;
 use crate::dev::directory;
 use crate::exit_status::Failure;
 use crate::output::Output;
-use crate::render::{Cell, Column, Page, table};
+use crate::render::{Cell, Page, Table};
 use crate::shell::shell_word;
 use client::{Client, GroupView, NodeView};
 use model::GroupState;
@@ -110,15 +110,14 @@ impl Announcer {
     }
 
     fn ready_text(&self, page: &Page, cluster: &DevCluster, nodes: &[NodeView], demo: Option<&GroupView>) -> String {
-        let columns = [Column::fixed("NODE"), Column::fixed("STATE"), Column::fixed("PID"), Column::name("SOCKET")];
-        let rows: Vec<Vec<Cell>> = nodes
-            .iter()
-            .map(|node| {
-                let socket = socket_of(cluster, node).map_or(String::new(), |socket| socket.display().to_string());
-                vec![Cell::new(&node.name), Cell::state(&node.state), Cell::number(node.pid), Cell::new(socket)]
-            })
-            .collect();
-        let mut text = format!("\n{}\n", table(page, &columns, &rows));
+        let socket =
+            |node: &NodeView| socket_of(cluster, node).map_or(String::new(), |socket| socket.display().to_string());
+        let table = Table::of(nodes)
+            .fixed("NODE", |node| Cell::new(&node.name))
+            .fixed("STATE", |node| Cell::state(&node.state))
+            .fixed("PID", |node| Cell::number(node.pid))
+            .name("SOCKET", |node| Cell::new(socket(node)));
+        let mut text = format!("\n{}\n", table.render(page));
         if let Some(group) = demo {
             text.push_str(&group_sentence(group));
             text.push_str("\n\n");

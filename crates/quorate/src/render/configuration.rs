@@ -2,7 +2,7 @@
 
 use super::monitoring::event::short_time;
 use super::text::printable;
-use super::{Cell, Column, Page, table};
+use super::{Cell, Page, Table};
 use crate::shell;
 use crate::view::{ChangeView, ChangedObjectView, ConfigurationView};
 use model::Win32Code;
@@ -64,11 +64,15 @@ pub(crate) fn history_page(page: &Page, changes: &[ChangeView]) -> String {
     if changes.is_empty() {
         return "No changes.\n".to_owned();
     }
-    let columns = [Column::fixed("CHANGE"), Column::fixed("TIME (UTC)"), Column::name("WHO"), Column::name("WHAT")];
-    table(page, &columns, &changes.iter().map(row).collect::<Vec<_>>())
+    Table::of(changes)
+        .fixed("CHANGE", |change| Cell::number(change.number))
+        .fixed("TIME (UTC)", |change| Cell::new(short_time(&change.time)))
+        .name("WHO", who)
+        .name("WHAT", what)
+        .render(page)
 }
 
-fn row(change: &ChangeView) -> Vec<Cell> {
+fn what(change: &ChangeView) -> Cell {
     let mut parts: Vec<String> = change.objects.iter().take(OBJECTS_MAX).map(summarize).collect();
     if change.objects.len() > OBJECTS_MAX {
         parts.push(format!("{} more", change.objects.len() - OBJECTS_MAX));
@@ -76,11 +80,14 @@ fn row(change: &ChangeView) -> Vec<Cell> {
     if let Some(reason) = &change.reason {
         parts.push(format!("reason: {reason}"));
     }
-    let who = match (&change.account, &change.machine) {
+    Cell::new(parts.join("; "))
+}
+
+fn who(change: &ChangeView) -> Cell {
+    Cell::new(match (&change.account, &change.machine) {
         (Some(account), Some(machine)) => format!("{account} on {machine}"),
         (account, machine) => account.as_ref().or(machine.as_ref()).map_or("-".to_owned(), Clone::clone),
-    };
-    vec![Cell::number(change.number), Cell::new(short_time(&change.time)), Cell::new(who), Cell::new(parts.join("; "))]
+    })
 }
 
 /// Formats an object's change on one line: `changed group Web (Priority: 2000 -> 3000)`.

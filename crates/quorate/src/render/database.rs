@@ -1,7 +1,7 @@
 //! Renders keys and values of the cluster database.
 
 use super::text::{printable, truncate};
-use super::{Cell, Column, Page, table};
+use super::{Cell, Page, Table};
 use crate::view::{KeyView, TreeView, ValueView};
 use serde_json::Value as Json;
 
@@ -12,13 +12,13 @@ pub(crate) fn key_page(page: &Page, key: &KeyView) -> String {
     if key.keys.is_empty() && key.values.is_empty() {
         return "The key is empty.\n".to_owned();
     }
-    let columns = [Column::name("NAME"), Column::fixed("TYPE"), Column::text("VALUE")];
-    let keys = key.keys.iter().map(|name| vec![Cell::new(name), Cell::new("key"), Cell::new("")]);
-    let values = key
-        .values
-        .iter()
-        .map(|value| vec![Cell::new(name_of(value)), Cell::new(value.type_name), Cell::new(one_line(&value.value))]);
-    table(page, &columns, &keys.chain(values).collect::<Vec<_>>())
+    let keys = key.keys.iter().map(|name| (name.as_str(), "key", String::new()));
+    let values = key.values.iter().map(|value| (name_of(value), value.type_name, one_line(&value.value)));
+    Table::of(&Vec::from_iter(keys.chain(values)))
+        .name("NAME", |(name, _, _)| Cell::new(name))
+        .fixed("TYPE", |(_, type_name, _)| Cell::new(type_name))
+        .text("VALUE", |(_, _, value)| Cell::new(value))
+        .render(page)
 }
 
 /// Renders just the value, so that scripts can use it directly. A list has one line per item.

@@ -28,7 +28,7 @@ pub(crate) use plan::{losses_page, plan_page};
 pub(crate) use property::property_list;
 pub(crate) use storage::disk::disk_list;
 pub(crate) use storage::volume::volume_list;
-pub(crate) use table::{Cell, Column, Page, key_values, table};
+pub(crate) use table::{Cell, Page, Table, key_values};
 pub(crate) use text::printable;
 pub(crate) use topology::cluster::{cluster_page, status_page, upgrade_plan};
 pub(crate) use topology::dns::name_server_page;

@@ -1,7 +1,7 @@
 //! Renders a plan: which groups move, stop and start, in what order, and for how long.
 
 use super::text::{format_duration, printable};
-use super::{Cell, Column, Page, changed_objects, lines, or_dash, table};
+use super::{Cell, Page, Table, changed_objects, lines, or_dash};
 use crate::view::{EventView, LossView, PlanView, PlannedGroupView};
 
 pub(crate) fn plan_page(page: &Page, view: &PlanView) -> String {
@@ -16,15 +16,7 @@ pub(crate) fn plan_page(page: &Page, view: &PlanView) -> String {
         let scope = if view.notes.is_empty() { "No" } else { "Apart from that, no" };
         text.push_str(&format!("{scope} group would move, start or stop.\n"));
     } else {
-        let columns = [
-            Column::name("GROUP"),
-            Column::fixed("WHAT"),
-            Column::name("FROM"),
-            Column::name("TO"),
-            Column::fixed("BEGINS"),
-            Column::fixed("DOWNTIME"),
-        ];
-        text.push_str(&table(page, &columns, &view.groups.iter().map(row).collect::<Vec<_>>()));
+        text.push_str(&groups_table(page, &view.groups));
     }
     for group in view.groups.iter().filter(|group| group.because.is_some()) {
         text.push_str(&format!("\n{}\n", printable(&explain_not_running(group))));
@@ -53,28 +45,27 @@ pub(crate) fn plan_page(page: &Page, view: &PlanView) -> String {
     text
 }
 
-fn row(group: &PlannedGroupView) -> Vec<Cell> {
-    let is_permanent = !["moves", "restarts", "starts"].contains(&group.effect.as_str());
-    let downtime = match group.lasts_ms {
-        _ if is_permanent => "-".to_owned(),
-        None => "unknown".to_owned(),
-        Some(ms) => format_duration(ms),
-    };
-    let begins =
-        if group.begins_ms == 0 { "at once".to_owned() } else { format!("after {}", format_duration(group.begins_ms)) };
-    let colour = match group.effect.as_str() {
+fn groups_table(page: &Page, groups: &[PlannedGroupView]) -> String {
+    let colour = |group: &PlannedGroupView| match group.effect.as_str() {
         "stops" => "Error",
         "moves" | "restarts" => "Warning",
         _ => "Information",
     };
-    vec![
-        Cell::new(&group.name),
-        Cell::coloured_as(colour, &group.effect),
-        Cell::new(or_dash(group.from.as_deref())),
-        Cell::new(or_dash(group.to.as_deref())),
-        Cell::new(begins),
-        Cell::new(downtime),
-    ]
+    let begins = |ms: u64| if ms == 0 { "at once".to_owned() } else { format!("after {}", format_duration(ms)) };
+    let is_permanent = |group: &PlannedGroupView| !["moves", "restarts", "starts"].contains(&group.effect.as_str());
+    let downtime = |group: &PlannedGroupView| match group.lasts_ms {
+        _ if is_permanent(group) => "-".to_owned(),
+        None => "unknown".to_owned(),
+        Some(ms) => format_duration(ms),
+    };
+    Table::of(groups)
+        .name("GROUP", |group| Cell::new(&group.name))
+        .fixed("WHAT", |group| Cell::coloured_as(colour(group), &group.effect))
+        .name("FROM", |group| Cell::new(or_dash(group.from.as_deref())))
+        .name("TO", |group| Cell::new(or_dash(group.to.as_deref())))
+        .fixed("BEGINS", |group| Cell::new(begins(group.begins_ms)))
+        .fixed("DOWNTIME", |group| Cell::new(downtime(group)))
+        .render(page)
 }
 
 fn explain_not_running(group: &PlannedGroupView) -> String {
@@ -87,15 +78,17 @@ pub(crate) fn losses_page(page: &Page, losses: &[LossView]) -> String {
     if losses.is_empty() {
         return "No node is up.\n".to_owned();
     }
-    let columns = [Column::name("LOST NODE"), Column::fixed("GROUPS THAT MOVE"), Column::name("GROUPS THAT STOP")];
-    let row = |loss: &LossView| {
+    let stops = |loss: &LossView| {
         let stops: Vec<&str> = loss.stops.iter().map(|group| group.name.as_str()).collect();
-        let (colour, stops) = match stops.as_slice() {
-            _ if loss.quorum_lost => ("Error", "all: no majority is left".to_owned()),
-            [] => ("Information", "none".to_owned()),
-            stops => ("Error", stops.join(", ")),
-        };
-        vec![Cell::new(&loss.node), Cell::number(loss.moves), Cell::coloured_as(colour, &stops)]
+        match stops.as_slice() {
+            _ if loss.quorum_lost => Cell::coloured_as("Error", "all: no majority is left"),
+            [] => Cell::coloured_as("Information", "none"),
+            stops => Cell::coloured_as("Error", &stops.join(", ")),
+        }
     };
-    table(page, &columns, &losses.iter().map(row).collect::<Vec<_>>())
+    Table::of(losses)
+        .name("LOST NODE", |loss| Cell::new(&loss.node))
+        .fixed("GROUPS THAT MOVE", |loss| Cell::number(loss.moves))
+        .name("GROUPS THAT STOP", stops)
+        .render(page)
 }

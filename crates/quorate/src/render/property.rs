@@ -1,6 +1,6 @@
 //! Renders properties.
 
-use super::{Cell, Column, Page, table};
+use super::{Cell, Page, Table};
 use crate::input::property_value::display_file_time;
 use crate::view::PropertyView;
 use serde_json::Value as Json;
@@ -9,19 +9,12 @@ pub(crate) fn property_list(page: &Page, properties: &[PropertyView]) -> String 
     if properties.is_empty() {
         return "No properties.\n".to_owned();
     }
-    let columns = [Column::name("PROPERTY"), Column::name("VALUE"), Column::fixed("STATUS"), Column::text("MEANING")];
-    let rows: Vec<Vec<Cell>> = properties
-        .iter()
-        .map(|property| {
-            vec![
-                Cell::new(&property.name),
-                Cell::new(value_text(&property.value, property.unit.as_deref())),
-                Cell::new(status(property)),
-                Cell::new(property.meaning.as_deref().unwrap_or_default()),
-            ]
-        })
-        .collect();
-    table(page, &columns, &rows)
+    Table::of(properties)
+        .name("PROPERTY", |property| Cell::new(&property.name))
+        .name("VALUE", |property| Cell::new(value_text(&property.value, property.unit.as_deref())))
+        .fixed("STATUS", |property| Cell::new(status(property)))
+        .text("MEANING", |property| Cell::new(property.meaning.as_deref().unwrap_or_default()))
+        .render(page)
 }
 
 fn status(property: &PropertyView) -> &'static str {

@@ -31,27 +31,9 @@ enum ColumnKind {
 }
 
 #[derive(Clone, Copy, Debug)]
-pub(crate) struct Column {
+struct Column {
     title: &'static str,
     kind: ColumnKind,
-}
-
-impl Column {
-    pub(crate) fn fixed(title: &'static str) -> Column {
-        Column { title, kind: ColumnKind::Fixed }
-    }
-
-    pub(crate) fn name(title: &'static str) -> Column {
-        Column { title, kind: ColumnKind::Name }
-    }
-
-    pub(crate) fn text(title: &'static str) -> Column {
-        Column { title, kind: ColumnKind::Text }
-    }
-
-    pub(crate) fn cause(title: &'static str) -> Column {
-        Column { title, kind: ColumnKind::Cause }
-    }
 }
 
 #[derive(Clone, Debug)]
@@ -67,6 +49,10 @@ impl Cell {
 
     pub(crate) fn number(number: impl ToString) -> Cell {
         Cell { text: number.to_string(), colour: None }
+    }
+
+    pub(crate) fn yes_or_no(is_yes: bool) -> Cell {
+        Cell::new(if is_yes { "yes" } else { "no" })
     }
 
     /// Returns a cell with a state, coloured as good, in transition or bad.
@@ -86,23 +72,56 @@ impl Cell {
     }
 }
 
-/// Renders rows under a header line. Untitled columns that are empty in all rows take no room.
-pub(crate) fn table(page: &Page, columns: &[Column], rows: &[Vec<Cell>]) -> String {
-    let titles: Vec<Cell> = columns.iter().map(|column| Cell::new(column.title)).collect();
-    let mut all: Vec<&[Cell]> = rows.iter().map(Vec::as_slice).collect();
-    all.insert(0, &titles);
-    draw(page, columns, &all, true)
+/// A table with one row per item. Each column is added with its title and with the function that gives its cells.
+pub(crate) struct Table<'a, T> {
+    items: &'a [T],
+    columns: Vec<Column>,
+    /// The header, and then one row per item.
+    rows: Vec<Vec<Cell>>,
+}
+
+impl<'a, T> Table<'a, T> {
+    pub(crate) fn of(items: &'a [T]) -> Self {
+        Table { items, columns: Vec::new(), rows: vec![Vec::new(); 1 + items.len()] }
+    }
+
+    pub(crate) fn fixed(self, title: &'static str, cell: impl Fn(&T) -> Cell) -> Self {
+        self.with(Column { title, kind: ColumnKind::Fixed }, cell)
+    }
+
+    pub(crate) fn name(self, title: &'static str, cell: impl Fn(&T) -> Cell) -> Self {
+        self.with(Column { title, kind: ColumnKind::Name }, cell)
+    }
+
+    pub(crate) fn text(self, title: &'static str, cell: impl Fn(&T) -> Cell) -> Self {
+        self.with(Column { title, kind: ColumnKind::Text }, cell)
+    }
+
+    pub(crate) fn cause(self, title: &'static str, cell: impl Fn(&T) -> Cell) -> Self {
+        self.with(Column { title, kind: ColumnKind::Cause }, cell)
+    }
+
+    fn with(mut self, column: Column, cell: impl Fn(&T) -> Cell) -> Self {
+        let cells = std::iter::once(Cell::new(column.title)).chain(self.items.iter().map(cell));
+        self.rows.iter_mut().zip(cells).for_each(|(row, cell)| row.push(cell));
+        self.columns.push(column);
+        self
+    }
+
+    /// Renders rows under a header line. Untitled columns that are empty in all rows take no room.
+    pub(crate) fn render(&self, page: &Page) -> String {
+        draw(page, &self.columns, &self.rows, true)
+    }
 }
 
 /// Renders labels on the left and values on the right. Long values wrap within their column.
 pub(crate) fn key_values(page: &Page, key_values: &[(&str, Cell)]) -> String {
-    let columns = [Column::fixed(""), Column::name("")];
+    let columns = [ColumnKind::Fixed, ColumnKind::Name].map(|kind| Column { title: "", kind });
     let rows: Vec<Vec<Cell>> = key_values.iter().map(|(name, value)| vec![Cell::new(name), value.clone()]).collect();
-    let rows: Vec<&[Cell]> = rows.iter().map(Vec::as_slice).collect();
     draw(page, &columns, &rows, false)
 }
 
-fn draw(page: &Page, columns: &[Column], rows: &[&[Cell]], has_header: bool) -> String {
+fn draw(page: &Page, columns: &[Column], rows: &[Vec<Cell>], has_header: bool) -> String {
     let Some(page_columns) = page.columns else { return draw_lines(rows) };
     let widths = plan_widths(page_columns, columns, rows);
     let mut table = comfy_table::Table::new();
@@ -135,9 +154,9 @@ fn draw(page: &Page, columns: &[Column], rows: &[&[Cell]], has_header: bool) -> 
 }
 
 /// Renders each row on one line, without wrapping.
-fn draw_lines(rows: &[&[Cell]]) -> String {
+fn draw_lines(rows: &[Vec<Cell>]) -> String {
     let widths = natural_widths(rows.first().map_or(0, |row| row.len()), rows);
-    let line = |row: &&[Cell]| {
+    let line = |row: &Vec<Cell>| {
         let mut line = String::new();
         for (cell, width) in row.iter().zip(&widths) {
             line.push_str(&cell.text);
@@ -148,13 +167,13 @@ fn draw_lines(rows: &[&[Cell]]) -> String {
     rows.iter().map(line).collect()
 }
 
-fn natural_widths(columns: usize, rows: &[&[Cell]]) -> Vec<usize> {
+fn natural_widths(columns: usize, rows: &[Vec<Cell>]) -> Vec<usize> {
     let widest = |index: usize| rows.iter().filter_map(|row| row.get(index)).map(|cell| text::width(&cell.text)).max();
     (0..columns).map(|index| widest(index).unwrap_or(0).max(1)).collect()
 }
 
 /// Chooses widths that fit the page. Texts shrink first, then names, widest first; fixed columns shrink last.
-fn plan_widths(page_columns: usize, columns: &[Column], rows: &[&[Cell]]) -> Vec<usize> {
+fn plan_widths(page_columns: usize, columns: &[Column], rows: &[Vec<Cell>]) -> Vec<usize> {
     let natural = natural_widths(columns.len(), rows);
     let available = page_columns.saturating_sub(GAP * columns.len().saturating_sub(1));
     let min_width = |index: usize| match columns[index].kind {

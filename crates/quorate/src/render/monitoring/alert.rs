@@ -1,31 +1,20 @@
 //! Renders alerts and their deliveries.
 
-use super::super::{Cell, Column, Page, key_values, or_dash};
+use super::super::{Cell, Page, Table, key_values, or_dash};
 use super::event::short_time;
-use crate::render::table;
 use crate::view::{AlertView, DeliveryView};
 
 pub(crate) fn alert_list(page: &Page, alerts: &[AlertView]) -> String {
     if alerts.is_empty() {
         return "No alerts.".to_owned();
     }
-    let columns = [
-        Column::name("ALERT"),
-        Column::fixed("ENABLED"),
-        Column::name("EVENTS"),
-        Column::name("OBJECTS"),
-        Column::name("DELIVERY"),
-    ];
-    let row = |alert: &AlertView| {
-        vec![
-            Cell::new(&alert.name),
-            Cell::new(enabled(alert)),
-            Cell::new(alert.events.join(", ")),
-            Cell::new(objects(alert)),
-            Cell::new(delivery_method(alert)),
-        ]
-    };
-    table(page, &columns, &alerts.iter().map(row).collect::<Vec<_>>())
+    Table::of(alerts)
+        .name("ALERT", |alert| Cell::new(&alert.name))
+        .fixed("ENABLED", enabled)
+        .name("EVENTS", |alert| Cell::new(alert.events.join(", ")))
+        .name("OBJECTS", |alert| Cell::new(objects(alert)))
+        .name("DELIVERY", |alert| Cell::new(delivery_method(alert)))
+        .render(page)
 }
 
 pub(crate) fn alert_page(page: &Page, alert: &AlertView) -> String {
@@ -34,7 +23,7 @@ pub(crate) fn alert_page(page: &Page, alert: &AlertView) -> String {
     let user = alert.user.as_ref().map_or(String::new(), |user| format!(", as {user}"));
     let list = [
         ("Alert", Cell::new(&alert.name)),
-        ("Enabled", Cell::new(enabled(alert))),
+        ("Enabled", enabled(alert)),
         ("Events", Cell::new(alert.events.join(", "))),
         ("Objects", Cell::new(objects(alert))),
         ("Delivery", Cell::new(format!("{}{user}{signed}{only}", delivery_method(alert)))),
@@ -47,36 +36,29 @@ pub(crate) fn delivery_list(page: &Page, deliveries: &[DeliveryView]) -> String 
     if deliveries.is_empty() {
         return "No deliveries yet.".to_owned();
     }
-    let columns = [
-        Column::fixed("TIME (UTC)"),
-        Column::name("ALERT"),
-        Column::fixed("EVENT"),
-        Column::fixed("OUTCOME"),
-        Column::cause("WHAT"),
-    ];
-    let row = |delivery: &DeliveryView| {
-        let (outcome, colour) =
-            if delivery.failure.is_some() { ("given up", "Error") } else { ("delivered", "Online") };
-        let mut text = delivery.text.trim_end_matches('.').to_owned();
-        if delivery.left_out > 0 {
-            text.push_str(&format!("; {} earlier events skipped", delivery.left_out));
-        }
-        if let Some(failure) = &delivery.failure {
-            text.push_str(&format!("; tries: {}, {failure}", delivery.tries));
-        }
-        vec![
-            Cell::new(short_time(&delivery.time)),
-            Cell::new(&delivery.alert),
-            Cell::new(delivery.event.map_or("test".to_owned(), |event| event.to_string())),
-            Cell::coloured_as(colour, outcome),
-            Cell::new(text),
-        ]
-    };
-    table(page, &columns, &deliveries.iter().map(row).collect::<Vec<_>>())
+    Table::of(deliveries)
+        .fixed("TIME (UTC)", |delivery| Cell::new(short_time(&delivery.time)))
+        .name("ALERT", |delivery| Cell::new(&delivery.alert))
+        .fixed("EVENT", |delivery| Cell::new(delivery.event.map_or("test".to_owned(), |event| event.to_string())))
+        .fixed("OUTCOME", outcome)
+        .cause("WHAT", delivery_text)
+        .render(page)
 }
 
-fn yes_or_no(yes: bool) -> &'static str {
-    if yes { "yes" } else { "no" }
+fn outcome(delivery: &DeliveryView) -> Cell {
+    let (outcome, colour) = if delivery.failure.is_some() { ("given up", "Error") } else { ("delivered", "Online") };
+    Cell::coloured_as(colour, outcome)
+}
+
+fn delivery_text(delivery: &DeliveryView) -> Cell {
+    let mut text = delivery.text.trim_end_matches('.').to_owned();
+    if delivery.left_out > 0 {
+        text.push_str(&format!("; {} earlier events skipped", delivery.left_out));
+    }
+    if let Some(failure) = &delivery.failure {
+        text.push_str(&format!("; tries: {}, {failure}", delivery.tries));
+    }
+    Cell::new(text)
 }
 
 fn objects(alert: &AlertView) -> String {
@@ -92,9 +74,9 @@ fn delivery_method(alert: &AlertView) -> String {
     format!("{}: {recipient}", alert.way)
 }
 
-fn enabled(alert: &AlertView) -> String {
+fn enabled(alert: &AlertView) -> Cell {
     match &alert.silenced_until {
-        Some(until) if alert.enabled => format!("silenced until {until}"),
-        _ => yes_or_no(alert.enabled).into(),
+        Some(until) if alert.enabled => Cell::new(format!("silenced until {until}")),
+        _ => Cell::yes_or_no(alert.enabled),
     }
 }

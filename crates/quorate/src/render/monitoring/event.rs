@@ -1,7 +1,6 @@
 //! Renders events. Their text is wrapped but never truncated.
 
-use super::super::{Cell, Column, Page};
-use crate::render::table;
+use super::super::{Cell, Page, Table};
 use crate::view::EventView;
 use jiff::tz::TimeZone;
 
@@ -13,16 +12,22 @@ pub(crate) fn events_page(page: &Page, events: &[EventView], zone: &TimeZone) ->
         return "No events.\n".to_owned();
     }
     let title = if events.iter().any(|event| local_time(&event.time, zone).is_some()) { "TIME" } else { "TIME (UTC)" };
-    let columns = [Column::fixed(title), Column::name("OBJECT"), Column::name("WHAT HAPPENED")];
-    table(page, &columns, &events.iter().map(|event| row(event, zone)).collect::<Vec<_>>())
+    events_table(page, [title, "OBJECT", "WHAT HAPPENED"], events, zone)
 }
 
 /// Renders a single event of a stream, where the widths of later rows are unknown.
 pub(crate) fn event_page(page: &Page, event: &EventView, zone: &TimeZone) -> String {
-    let columns = [Column::fixed(""), Column::name(""), Column::name("")];
-    let table = table(page, &columns, &[row(event, zone)]);
+    let table = events_table(page, [""; 3], std::slice::from_ref(event), zone);
     // Drop the empty header line.
     table.split_once('\n').map_or(String::new(), |(_, rows)| rows.to_owned())
+}
+
+fn events_table(page: &Page, [time, object, what]: [&'static str; 3], events: &[EventView], zone: &TimeZone) -> String {
+    Table::of(events)
+        .fixed(time, |event| Cell::new(local_time(&event.time, zone).unwrap_or_else(|| short_time(&event.time))))
+        .name(object, |event| Cell::new(event.subject_name.as_deref().unwrap_or("-")))
+        .name(what, what_happened)
+        .render(page)
 }
 
 /// Formats a time with its offset, so that `--since` reads it back. Returns `None` where the zone is UTC.
@@ -31,7 +36,7 @@ fn local_time(time: &str, zone: &TimeZone) -> Option<String> {
     (local.offset().seconds() != 0).then(|| local.strftime("%Y-%m-%d %H:%M:%S%.3f%:z").to_string())
 }
 
-fn row(event: &EventView, zone: &TimeZone) -> Vec<Cell> {
+fn what_happened(event: &EventView) -> Cell {
     let mut text = event.text.trim_end_matches('.').to_owned();
     for candidate in &event.refused {
         text.push_str(&format!("; not {}: {}", candidate.node, candidate.reason.trim_end_matches('.')));
@@ -43,12 +48,7 @@ fn row(event: &EventView, zone: &TimeZone) -> Vec<Cell> {
     if let Some(reason) = &event.reason {
         text.push_str(&format!("; reason: {reason}"));
     }
-    let object = Cell::new(event.subject_name.as_deref().unwrap_or("-"));
-    vec![
-        Cell::new(local_time(&event.time, zone).unwrap_or_else(|| short_time(&event.time))),
-        object,
-        Cell::coloured_as(&event.level, &text),
-    ]
+    Cell::coloured_as(&event.level, &text)
 }
 
 /// Formats the failover phases: `; 1512 ms after the last contact (lease end 1000, decided 1451, committed 1455,

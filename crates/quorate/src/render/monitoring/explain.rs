@@ -1,8 +1,7 @@
 //! Renders `explain`, with the most important facts first and the suggested commands last.
 
-use super::super::{Cell, Column, Page};
+use super::super::{Cell, Page, Table};
 use super::event::short_time;
-use crate::render::table;
 use crate::render::text::{format_duration, printable};
 use crate::view::{EventKindView, EventView, ExplanationView, StatementView};
 
@@ -59,18 +58,12 @@ fn add_section(text: &mut String, title: &str, lines: impl Iterator<Item = Strin
 
 /// Renders the events with their numbers, for use with `quorate events --explain`.
 fn chain(page: &Page, events: &[EventView]) -> String {
-    let columns =
-        [Column::fixed("TIME (UTC)"), Column::name("OBJECT"), Column::fixed("EVENT"), Column::name("WHAT HAPPENED")];
-    let row = |event: &EventView| {
-        let number = event.number.map_or("-".to_owned(), |number| number.to_string());
-        vec![
-            Cell::new(short_time(&event.time)),
-            Cell::new(event.subject_name.as_deref().unwrap_or("-")),
-            Cell::new(number),
-            Cell::coloured_as(&event.level, event.text.trim_end_matches('.')),
-        ]
-    };
-    table(page, &columns, &events.iter().map(row).collect::<Vec<_>>())
+    Table::of(events)
+        .fixed("TIME (UTC)", |event| Cell::new(short_time(&event.time)))
+        .name("OBJECT", |event| Cell::new(event.subject_name.as_deref().unwrap_or("-")))
+        .fixed("EVENT", |event| Cell::new(event.number.map_or("-".to_owned(), |number| number.to_string())))
+        .name("WHAT HAPPENED", |event| Cell::coloured_as(&event.level, event.text.trim_end_matches('.')))
+        .render(page)
 }
 
 pub(crate) fn event_kind_page(_: &Page, view: &EventKindView) -> String {

@@ -1,12 +1,11 @@
 //! Renders `status` on one screen, with the most important facts first.
 
-use super::super::{Cell, Column, Page};
+use super::super::{Cell, Page, Table};
 use super::event::short_time;
-use crate::render::table;
 use crate::render::text::printable;
 use crate::render::topology::node::node_state;
 use crate::render::workloads::replica::replica_list;
-use crate::view::{FindingView, Held, NodeView, OverviewView, Problem, QuorumView};
+use crate::view::{FindingView, Held, OverviewView, Problem, QuorumView};
 use jiff::Timestamp;
 use model::NodeState;
 use std::collections::BTreeMap;
@@ -17,12 +16,14 @@ const LINES_MAX: usize = 16;
 pub(crate) fn overview_page(page: &Page, view: &OverviewView) -> String {
     let advice = view.votes.pair_advice().map_or(String::new(), |advice| format!("{advice}\n"));
     let mut text = format!("{}\n{advice}\n", quorum_sentence(view));
-    let columns = [Column::name("NODE"), Column::fixed("STATE"), Column::fixed("GROUPS")];
     // In a large cluster, nodes that are Up are only counted.
     let (shown, omitted): (Vec<_>, Vec<_>) =
         view.nodes.iter().partition(|node| view.nodes.len() <= LINES_MAX || node.state != NodeState::Up.name());
-    let row = |node: &&NodeView| vec![Cell::new(&node.name), node_state(node), Cell::number(node.groups.len())];
-    text.push_str(&table(page, &columns, &shown.iter().map(row).collect::<Vec<_>>()));
+    let nodes = Table::of(&shown)
+        .name("NODE", |node| Cell::new(&node.name))
+        .fixed("STATE", |node| node_state(node))
+        .fixed("GROUPS", |node| Cell::number(node.groups.len()));
+    text.push_str(&nodes.render(page));
     if !omitted.is_empty() {
         text.push_str(&format!("{} other nodes are Up\n", omitted.len()));
     }

@@ -1,29 +1,30 @@
 //! Renders `trends` and `timeline`.
 
 use crate::render::text::format_duration;
-use crate::render::{Cell, Column, Page, or_dash, table};
+use crate::render::{Cell, Page, Table, or_dash};
 use crate::view::monitoring::trends::{PeriodView, SeriesView, TrendsView};
 use jiff::Timestamp;
 use jiff::tz::TimeZone;
 
 pub(crate) fn trends_page(page: &Page, view: &TrendsView) -> String {
-    let row = |series: &SeriesView, unit: &str| {
-        let values = series.samples.iter().map(|[_, value]| *value);
-        let measure = series.resource.as_ref().map_or("lease margin".into(), |resource| format!("lag of {resource}"));
-        let summary = [values.clone().min(), values.clone().max(), values.clone().next_back()];
-        let summary = summary.map(|value| Cell::number(value.map_or("-".into(), |value| format!("{value} {unit}"))));
-        [Cell::new(measure), Cell::new(&series.node)].into_iter().chain(summary).collect()
+    let margins = view.lease_margin_ms.iter().map(|series| (series, "ms"));
+    let all = Vec::from_iter(margins.chain(view.replication_lag_bytes.iter().map(|series| (series, "B"))));
+    let measure = |series: &SeriesView| {
+        series.resource.as_ref().map_or("lease margin".into(), |resource| format!("lag of {resource}"))
     };
-    let margins = view.lease_margin_ms.iter().map(|series| row(series, "ms"));
-    let rows = Vec::from_iter(margins.chain(view.replication_lag_bytes.iter().map(|series| row(series, "B"))));
-    let columns = [
-        Column::name("MEASURE"),
-        Column::name("NODE"),
-        Column::fixed("LOWEST"),
-        Column::fixed("HIGHEST"),
-        Column::fixed("LATEST"),
-    ];
-    table(page, &columns, &rows)
+    let amount =
+        |value: Option<u64>, unit: &str| Cell::number(value.map_or("-".into(), |value| format!("{value} {unit}")));
+    Table::of(&all)
+        .name("MEASURE", |(series, _)| Cell::new(measure(series)))
+        .name("NODE", |(series, _)| Cell::new(&series.node))
+        .fixed("LOWEST", |(series, unit)| amount(values(series).min(), unit))
+        .fixed("HIGHEST", |(series, unit)| amount(values(series).max(), unit))
+        .fixed("LATEST", |(series, unit)| amount(values(series).next_back(), unit))
+        .render(page)
+}
+
+fn values(series: &SeriesView) -> impl DoubleEndedIterator<Item = u64> {
+    series.samples.iter().map(|[_, value]| *value)
 }
 
 pub(crate) fn timeline_page(page: &Page, periods: &[PeriodView], zone: &TimeZone) -> String {
@@ -32,25 +33,13 @@ pub(crate) fn timeline_page(page: &Page, periods: &[PeriodView], zone: &TimeZone
             Some(time) => Cell::new(time.to_zoned_datetime(zone.clone()).strftime("%F %T").to_string()),
             None => Cell::new(otherwise),
         };
-    let row = |period: &PeriodView| {
-        let took = period.phases.last().map(|(_, ms)| format_duration((*ms).into()));
-        let [took, cause] = [&took, &period.cause].map(|text| Cell::new(or_dash(text.as_deref())));
-        vec![
-            Cell::new(&period.group),
-            Cell::new(&period.node),
-            time(&period.start, "earlier"),
-            time(&period.end, "now"),
-            took,
-            cause,
-        ]
-    };
-    let columns = [
-        Column::name("GROUP"),
-        Column::name("NODE"),
-        Column::fixed("FROM"),
-        Column::fixed("UNTIL"),
-        Column::fixed("START TOOK"),
-        Column::cause("CAUSE"),
-    ];
-    table(page, &columns, &Vec::from_iter(periods.iter().map(row)))
+    let took = |period: &PeriodView| period.phases.last().map(|(_, ms)| format_duration((*ms).into()));
+    Table::of(periods)
+        .name("GROUP", |period| Cell::new(&period.group))
+        .name("NODE", |period| Cell::new(&period.node))
+        .fixed("FROM", |period| time(&period.start, "earlier"))
+        .fixed("UNTIL", |period| time(&period.end, "now"))
+        .fixed("START TOOK", |period| Cell::new(or_dash(took(period).as_deref())))
+        .cause("CAUSE", |period| Cell::new(or_dash(period.cause.as_deref())))
+        .render(page)
 }

@@ -1,34 +1,25 @@
 //! Renders the disk list.
 
-use super::super::{Cell, Column, Page, or_dash};
-use crate::render::table;
+use super::super::{Cell, Page, Table, or_dash};
+use crate::view::storage::disk::DiskPathView;
 use crate::view::{DiskView, FileSystemView};
 
 pub(crate) fn disk_list(page: &Page, disks: &[DiskView]) -> String {
     if disks.is_empty() {
         return "No node sees a disk.".to_owned();
     }
-    let columns = [
-        Column::name("DISK"),
-        Column::fixed("SIZE"),
-        Column::name("FILE SYSTEMS"),
-        Column::name("SEEN AS"),
-        Column::name("RESERVED BY"),
-        Column::cause("STATUS"),
-    ];
-    let row = |disk: &DiskView| {
-        let paths: Vec<String> = disk.paths.iter().map(|path| format!("{} {}", path.node, path.device)).collect();
-        let file_systems: Vec<String> = disk.file_systems.iter().map(file_system).collect();
-        vec![
-            Cell::new(or_dash(disk.id.as_deref())),
-            Cell::new(size(disk.size_bytes)),
-            Cell::new(or_dash(Some(file_systems.join(", ").as_str()).filter(|all| !all.is_empty()))),
-            Cell::new(paths.join(", ")),
-            Cell::new(or_dash(disk.reserved_by.as_deref())),
-            status(disk),
-        ]
-    };
-    table(page, &columns, &disks.iter().map(row).collect::<Vec<_>>())
+    let file_systems = |disk: &DiskView| Vec::from_iter(disk.file_systems.iter().map(file_system)).join(", ");
+    let path = |path: &DiskPathView| format!("{} {}", path.node, path.device);
+    Table::of(disks)
+        .name("DISK", |disk| Cell::new(or_dash(disk.id.as_deref())))
+        .fixed("SIZE", |disk| Cell::new(size(disk.size_bytes)))
+        .name("FILE SYSTEMS", |disk| {
+            Cell::new(or_dash(Some(file_systems(disk).as_str()).filter(|all| !all.is_empty())))
+        })
+        .name("SEEN AS", |disk| Cell::new(Vec::from_iter(disk.paths.iter().map(path)).join(", ")))
+        .name("RESERVED BY", |disk| Cell::new(or_dash(disk.reserved_by.as_deref())))
+        .cause("STATUS", status)
+        .render(page)
 }
 
 /// Formats partition, type and label: `2 xfs data`.

@@ -1,35 +1,25 @@
 //! Renders shared volumes.
 
-use super::super::{Cell, Column, Page, or_dash};
-use crate::render::table;
+use super::super::{Cell, Page, Table, or_dash};
 use crate::view::{VolumeOnNodeView, VolumeView};
 
 pub(crate) fn volume_list(page: &Page, volumes: &[VolumeView]) -> String {
     if volumes.is_empty() {
         return "No shared volumes.".to_owned();
     }
-    let columns = [
-        Column::name("VOLUME"),
-        Column::name("DIRECTORY"),
-        Column::name("DISK"),
-        Column::name("SERVED BY"),
-        Column::cause("ON NODES"),
-    ];
-    let row = |volume: &VolumeView| {
-        let nodes: Vec<String> = volume.nodes.iter().map(on_node).collect();
-        let colour = match volume.nodes.iter().all(|node| node.state == "redirected" || node.state == "direct") {
-            true => "Online",
-            false => "Warning",
-        };
-        vec![
-            Cell::new(&volume.name),
-            Cell::new(&volume.folder),
-            Cell::new(&volume.disk),
-            Cell::new(or_dash(volume.coordinator.as_deref())),
-            Cell::coloured_as(colour, &nodes.join(", ")),
-        ]
-    };
-    table(page, &columns, &volumes.iter().map(row).collect::<Vec<_>>())
+    Table::of(volumes)
+        .name("VOLUME", |volume| Cell::new(&volume.name))
+        .name("DIRECTORY", |volume| Cell::new(&volume.folder))
+        .name("DISK", |volume| Cell::new(&volume.disk))
+        .name("SERVED BY", |volume| Cell::new(or_dash(volume.coordinator.as_deref())))
+        .cause("ON NODES", on_nodes)
+        .render(page)
+}
+
+fn on_nodes(volume: &VolumeView) -> Cell {
+    let nodes: Vec<String> = volume.nodes.iter().map(on_node).collect();
+    let is_mounted = volume.nodes.iter().all(|node| node.state == "redirected" || node.state == "direct");
+    Cell::coloured_as(if is_mounted { "Online" } else { "Warning" }, &nodes.join(", "))
 }
 
 fn on_node(node: &VolumeOnNodeView) -> String {

@@ -1,14 +1,13 @@
 //! Renders `cluster show` and `node status`.
 
-use super::super::{Cell, Column, Page, key_values, names, or_dash};
-use crate::render::table;
+use super::super::{Cell, Page, Table, key_values, names, or_dash};
 use crate::render::text::printable;
 use crate::view::{ClusterView, StatusView, UpgradePlanView};
 
 pub(crate) fn cluster_page(page: &Page, cluster: &ClusterView) -> String {
     let list = [
         ("Cluster", Cell::new(&cluster.name)),
-        ("Quorum", Cell::new(if cluster.quorum { "yes" } else { "no" })),
+        ("Quorum", Cell::yes_or_no(cluster.quorum)),
         (
             "Nodes",
             Cell::new(format!("{}, of which {} up and {} voting", cluster.nodes, cluster.nodes_up, cluster.voters)),
@@ -65,7 +64,7 @@ pub(crate) fn status_page(page: &Page, status: &StatusView) -> String {
     let mut list = vec![
         ("Node", Cell::new(format!("{} ({})", status.node_name, status.node_id))),
         ("Cluster", Cell::new(&status.cluster_name)),
-        ("Member", Cell::new(if status.member { "yes" } else { "no" })),
+        ("Member", Cell::yes_or_no(status.member)),
         ("Lease", Cell::new(lease)),
         ("Leader", Cell::new(or_dash(status.leader.as_deref()))),
         ("Term", Cell::number(status.term)),
@@ -86,19 +85,12 @@ pub(crate) fn status_page(page: &Page, status: &StatusView) -> String {
 }
 
 fn peers(page: &Page, status: &StatusView) -> String {
-    let columns =
-        [Column::name("PEER"), Column::name("ADDRESS"), Column::fixed("CONNECTED"), Column::fixed("LAST CONTACT")];
-    let rows: Vec<Vec<Cell>> = status
-        .peers
-        .iter()
-        .map(|peer| {
-            vec![
-                Cell::new(&peer.name),
-                Cell::new(&peer.address),
-                Cell::new(if peer.connected { "yes" } else { "no" }),
-                Cell::new(peer.last_contact_ms.map_or("-".to_owned(), |age| format!("{age} ms ago"))),
-            ]
+    Table::of(&status.peers)
+        .name("PEER", |peer| Cell::new(&peer.name))
+        .name("ADDRESS", |peer| Cell::new(&peer.address))
+        .fixed("CONNECTED", |peer| Cell::yes_or_no(peer.connected))
+        .fixed("LAST CONTACT", |peer| {
+            Cell::new(peer.last_contact_ms.map_or("-".to_owned(), |age| format!("{age} ms ago")))
         })
-        .collect();
-    table(page, &columns, &rows)
+        .render(page)
 }

@@ -1,7 +1,6 @@
 //! Renders `network dns show`.
 
-use super::super::{Cell, Column, Page, key_values};
-use crate::render::table;
+use super::super::{Cell, Page, Table, key_values};
 use crate::view::{NameServerView, RegisteredNameView};
 
 pub(crate) fn name_server_page(page: &Page, server: &NameServerView) -> String {
@@ -25,10 +24,9 @@ pub(crate) fn name_server_page(page: &Page, server: &NameServerView) -> String {
 }
 
 fn names(page: &Page, names: &[RegisteredNameView]) -> String {
-    let columns = [Column::name("RESOURCE"), Column::fixed("STATE"), Column::cause("STATUS")];
-    let row = |name: &RegisteredNameView| {
-        let status = name.status_text.as_deref().unwrap_or_default();
-        vec![Cell::new(&name.resource), Cell::state(&name.state), Cell::new(status)]
-    };
-    table(page, &columns, &names.iter().map(row).collect::<Vec<_>>())
+    Table::of(names)
+        .name("RESOURCE", |name| Cell::new(&name.resource))
+        .fixed("STATE", |name| Cell::state(&name.state))
+        .cause("STATUS", |name| Cell::new(name.status_text.as_deref().unwrap_or_default()))
+        .render(page)
 }

@@ -1,7 +1,6 @@
 //! Renders networks and network interfaces.
 
-use super::super::{Cell, Column, Page, key_values, names, or_dash};
-use crate::render::table;
+use super::super::{Cell, Page, Table, key_values, names, or_dash};
 use crate::view::{NetworkInterfaceView, NetworkView};
 
 fn role(number: u32) -> &'static str {
@@ -14,23 +13,13 @@ fn role(number: u32) -> &'static str {
 }
 
 pub(crate) fn network_list(page: &Page, networks: &[NetworkView]) -> String {
-    let columns = [
-        Column::name("NETWORK"),
-        Column::fixed("STATE"),
-        Column::fixed("ROLE"),
-        Column::fixed("METRIC"),
-        Column::text("SUBNETS"),
-    ];
-    let row = |network: &NetworkView| {
-        vec![
-            Cell::new(&network.name),
-            Cell::state(&network.state),
-            Cell::new(role(network.role)),
-            Cell::number(network.metric),
-            Cell::new(names(&network.subnets)),
-        ]
-    };
-    table(page, &columns, &networks.iter().map(row).collect::<Vec<_>>())
+    Table::of(networks)
+        .name("NETWORK", |network| Cell::new(&network.name))
+        .fixed("STATE", |network| Cell::state(&network.state))
+        .fixed("ROLE", |network| Cell::new(role(network.role)))
+        .fixed("METRIC", |network| Cell::number(network.metric))
+        .text("SUBNETS", |network| Cell::new(names(&network.subnets)))
+        .render(page)
 }
 
 pub(crate) fn network_page(page: &Page, network: &NetworkView) -> String {
@@ -49,17 +38,12 @@ pub(crate) fn network_page(page: &Page, network: &NetworkView) -> String {
 }
 
 pub(crate) fn network_interface_list(page: &Page, interfaces: &[NetworkInterfaceView]) -> String {
-    let columns =
-        [Column::name("INTERFACE"), Column::fixed("STATE"), Column::name("NETWORK"), Column::text("ADDRESSES")];
-    let row = |interface: &NetworkInterfaceView| {
-        vec![
-            Cell::new(&interface.name),
-            Cell::state(&interface.state),
-            Cell::new(&interface.network),
-            Cell::new(names(&interface.addresses)),
-        ]
-    };
-    table(page, &columns, &interfaces.iter().map(row).collect::<Vec<_>>())
+    Table::of(interfaces)
+        .name("INTERFACE", |interface| Cell::new(&interface.name))
+        .fixed("STATE", |interface| Cell::state(&interface.state))
+        .name("NETWORK", |interface| Cell::new(&interface.network))
+        .text("ADDRESSES", |interface| Cell::new(names(&interface.addresses)))
+        .render(page)
 }
 
 pub(crate) fn network_interface_page(page: &Page, interface: &NetworkInterfaceView) -> String {
@@ -71,7 +55,7 @@ pub(crate) fn network_interface_page(page: &Page, interface: &NetworkInterfaceVi
         ("Adapter", Cell::new(&interface.adapter)),
         ("Adapter id", Cell::new(or_dash(interface.adapter_id.as_deref()))),
         ("Addresses", Cell::new(names(&interface.addresses))),
-        ("From DHCP", Cell::new(if interface.dhcp { "yes" } else { "no" })),
+        ("From DHCP", Cell::yes_or_no(interface.dhcp)),
         ("Description", Cell::new(or_dash(interface.description.as_deref()))),
         ("Id", Cell::new(&interface.id)),
     ];

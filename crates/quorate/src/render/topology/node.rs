@@ -1,34 +1,19 @@
 //! Renders nodes.
 
-use super::super::{Cell, Column, Page, key_values, names, or_dash};
-use crate::render::{status_flags, table};
+use super::super::{Cell, Page, Table, key_values, names, or_dash};
+use crate::render::status_flags;
 use crate::view::NodeView;
 
 pub(crate) fn node_list(page: &Page, nodes: &[NodeView]) -> String {
-    let columns = [
-        Column::name("NODE"),
-        Column::fixed("ID"),
-        Column::fixed("STATE"),
-        Column::fixed("PID"),
-        Column::fixed("ROLE"),
-        Column::fixed("GROUPS"),
-        Column::name("ADDRESS"),
-    ];
-    let rows: Vec<Vec<Cell>> = nodes
-        .iter()
-        .map(|node| {
-            vec![
-                Cell::new(&node.name),
-                Cell::number(node.id),
-                node_state(node),
-                Cell::new(node.pid.map_or("-".to_owned(), |pid| pid.to_string())),
-                Cell::new(role(node)),
-                Cell::number(node.groups.len()),
-                Cell::new(&node.address),
-            ]
-        })
-        .collect();
-    table(page, &columns, &rows)
+    Table::of(nodes)
+        .name("NODE", |node| Cell::new(&node.name))
+        .fixed("ID", |node| Cell::number(node.id))
+        .fixed("STATE", node_state)
+        .fixed("PID", |node| Cell::new(node.pid.map_or("-".to_owned(), |pid| pid.to_string())))
+        .fixed("ROLE", |node| Cell::new(role(node)))
+        .fixed("GROUPS", |node| Cell::number(node.groups.len()))
+        .name("ADDRESS", |node| Cell::new(&node.address))
+        .render(page)
 }
 
 /// Returns the node's state for a table, which has no room for its status flags.

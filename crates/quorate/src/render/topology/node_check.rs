@@ -1,6 +1,6 @@
 //! Renders node checks.
 
-use crate::render::{Cell, Column, Page, key_values, names, or_dash, table};
+use crate::render::{Cell, Page, Table, key_values, names, or_dash};
 use crate::view::topology::node_check::NodeCheckView;
 use model::MessageArg;
 
@@ -8,20 +8,16 @@ pub(crate) fn node_check_list(page: &Page, checks: &[NodeCheckView]) -> String {
     if checks.is_empty() {
         return "No node checks.".into();
     }
-    let columns = [
-        Column::name("CHECK"),
-        Column::cause("PROBE"),
-        Column::fixed("PASSES ON"),
-        Column::name("FAILS ON"),
-        Column::name("GROUPS"),
-    ];
-    let row = |check: &NodeCheckView| {
-        let nodes =
-            |state: &str| Vec::from_iter(check.results.iter().filter(|it| it.state == state).map(|it| it.node.clone()));
-        let passing = format!("{} of {}", nodes("Passing").len(), check.results.len());
-        [&check.name, &probe(check), &passing, &names(&nodes("Failing")), &names(&check.groups)].map(Cell::new).into()
+    let nodes = |check: &NodeCheckView, state: &str| {
+        Vec::from_iter(check.results.iter().filter(|it| it.state == state).map(|it| it.node.clone()))
     };
-    table(page, &columns, &Vec::from_iter(checks.iter().map(row)))
+    Table::of(checks)
+        .name("CHECK", |check| Cell::new(&check.name))
+        .cause("PROBE", |check| Cell::new(probe(check)))
+        .fixed("PASSES ON", |check| Cell::new(format!("{} of {}", nodes(check, "Passing").len(), check.results.len())))
+        .name("FAILS ON", |check| Cell::new(names(&nodes(check, "Failing"))))
+        .name("GROUPS", |check| Cell::new(names(&check.groups)))
+        .render(page)
 }
 
 pub(crate) fn node_check_page(page: &Page, check: &NodeCheckView) -> String {
@@ -35,11 +31,13 @@ pub(crate) fn node_check_page(page: &Page, check: &NodeCheckView) -> String {
         ("Fall", Cell::number(check.fall)),
         ("Groups", Cell::new(names(&check.groups))),
     ];
-    let columns = [Column::name("NODE"), Column::fixed("STATE"), Column::fixed("SINCE"), Column::cause("REASON")];
-    let rows = check.results.iter().map(|it| {
-        [&it.node, &it.state, or_dash(it.since.as_deref()), or_dash(it.reason.as_deref())].map(Cell::new).into()
-    });
-    format!("{}\n{}", key_values(page, &settings), table(page, &columns, &Vec::from_iter(rows)))
+    let results = Table::of(&check.results)
+        .name("NODE", |result| Cell::new(&result.node))
+        .fixed("STATE", |result| Cell::new(&result.state))
+        .fixed("SINCE", |result| Cell::new(or_dash(result.since.as_deref())))
+        .cause("REASON", |result| Cell::new(or_dash(result.reason.as_deref())))
+        .render(page);
+    format!("{}\n{results}", key_values(page, &settings))
 }
 
 fn probe(check: &NodeCheckView) -> String {

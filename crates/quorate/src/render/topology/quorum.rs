@@ -23,7 +23,7 @@ pub(crate) fn quorum_page(page: &Page, quorum: &QuorumView) -> String {
     };
     let second = quorum.second_vote.as_ref().map_or(String::new(), |node| format!(", including two for {node}"));
     let list = [
-        ("Quorum", Cell::new(if quorum.quorum { "yes" } else { "no" })),
+        ("Quorum", Cell::yes_or_no(quorum.quorum)),
         ("Voting nodes", Cell::new(names(&quorum.voters))),
         ("Voters up", Cell::new(names(&quorum.voters_up))),
         ("Witness", Cell::new(witness)),

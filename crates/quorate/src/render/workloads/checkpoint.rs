@@ -1,34 +1,23 @@
 //! Renders the checkpoints of a resource.
 
-use super::super::{Cell, Column, Page, or_dash};
-use crate::render::table;
+use super::super::{Cell, Page, Table, or_dash};
 use crate::view::CheckpointView;
 
 pub(crate) fn checkpoint_list(page: &Page, checkpoints: &[CheckpointView]) -> String {
     if checkpoints.is_empty() {
         return "No files move with this resource.".to_owned();
     }
-    let columns = [
-        Column::name("FILE OR KEY"),
-        Column::fixed("BYTES"),
-        Column::fixed("MODE"),
-        Column::name("OWNER"),
-        Column::cause("SAVED"),
-    ];
-    let rows: Vec<Vec<Cell>> = checkpoints
-        .iter()
-        .map(|checkpoint| {
-            let owner = checkpoint.owner.as_ref().zip(checkpoint.group.as_ref());
-            vec![
-                Cell::new(&checkpoint.path),
-                Cell::new(checkpoint.bytes.map_or("-".into(), |bytes| bytes.to_string())),
-                Cell::new(or_dash(checkpoint.mode.as_deref())),
-                Cell::new(owner.map_or("-".into(), |(user, group)| format!("{user}:{group}"))),
-                Cell::new(saved(checkpoint)),
-            ]
-        })
-        .collect();
-    table(page, &columns, &rows)
+    let owner = |checkpoint: &CheckpointView| match (&checkpoint.owner, &checkpoint.group) {
+        (Some(user), Some(group)) => Cell::new(format!("{user}:{group}")),
+        _ => Cell::new("-"),
+    };
+    Table::of(checkpoints)
+        .name("FILE OR KEY", |checkpoint| Cell::new(&checkpoint.path))
+        .fixed("BYTES", |checkpoint| Cell::new(checkpoint.bytes.map_or("-".into(), |bytes| bytes.to_string())))
+        .fixed("MODE", |checkpoint| Cell::new(or_dash(checkpoint.mode.as_deref())))
+        .name("OWNER", owner)
+        .cause("SAVED", |checkpoint| Cell::new(saved(checkpoint)))
+        .render(page)
 }
 
 fn saved(checkpoint: &CheckpointView) -> String {

@@ -1,23 +1,16 @@
 //! Renders groups.
 
-use super::super::{Cell, Column, Page, key_values, names, or_dash};
-use crate::render::{status_flags, table};
+use super::super::{Cell, Page, Table, key_values, names, or_dash};
+use crate::render::status_flags;
 use crate::view::{GroupDetailView, GroupView};
 
 pub(crate) fn group_list(page: &Page, groups: &[GroupView]) -> String {
-    let columns = [Column::name("GROUP"), Column::fixed("STATE"), Column::name("OWNER"), Column::cause("REASON")];
-    let rows: Vec<Vec<Cell>> = groups
-        .iter()
-        .map(|group| {
-            vec![
-                Cell::new(&group.name),
-                Cell::state(&group.state),
-                Cell::new(or_dash(group.owner.as_deref())),
-                Cell::new(group.waiting.as_deref().or(group.reason.as_deref()).unwrap_or_default()),
-            ]
-        })
-        .collect();
-    table(page, &columns, &rows)
+    Table::of(groups)
+        .name("GROUP", |group| Cell::new(&group.name))
+        .fixed("STATE", |group| Cell::state(&group.state))
+        .name("OWNER", |group| Cell::new(or_dash(group.owner.as_deref())))
+        .cause("REASON", |group| Cell::new(group.waiting.as_deref().or(group.reason.as_deref()).unwrap_or_default()))
+        .render(page)
 }
 
 pub(crate) fn group_page(page: &Page, detail: &GroupDetailView) -> String {
@@ -82,25 +75,11 @@ pub(crate) fn group_page(page: &Page, detail: &GroupDetailView) -> String {
 
 /// Renders a group's resources, with their dependencies in place of the group column.
 fn resources_of_group(page: &Page, detail: &GroupDetailView) -> String {
-    let columns = [
-        Column::name("RESOURCE"),
-        Column::name("TYPE"),
-        Column::fixed("STATE"),
-        Column::name("DEPENDS ON"),
-        Column::cause("STATUS"),
-    ];
-    let rows: Vec<Vec<Cell>> = detail
-        .resource_details
-        .iter()
-        .map(|resource| {
-            vec![
-                Cell::new(&resource.name),
-                Cell::new(&resource.type_name),
-                Cell::state(&resource.state),
-                Cell::new(or_dash(resource.dependencies.as_deref())),
-                Cell::new(resource.status_text.as_deref().unwrap_or_default()),
-            ]
-        })
-        .collect();
-    table(page, &columns, &rows)
+    Table::of(&detail.resource_details)
+        .name("RESOURCE", |resource| Cell::new(&resource.name))
+        .name("TYPE", |resource| Cell::new(&resource.type_name))
+        .fixed("STATE", |resource| Cell::state(&resource.state))
+        .name("DEPENDS ON", |resource| Cell::new(or_dash(resource.dependencies.as_deref())))
+        .cause("STATUS", |resource| Cell::new(resource.status_text.as_deref().unwrap_or_default()))
+        .render(page)
 }

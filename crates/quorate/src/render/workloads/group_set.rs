@@ -1,33 +1,19 @@
 //! Renders group sets.
 
-use super::super::{Cell, Column, Page, key_values, names, or_dash};
-use crate::render::table;
+use super::super::{Cell, Page, Table, key_values, names, or_dash};
 use crate::view::GroupSetView;
 
 pub(crate) fn group_set_list(page: &Page, sets: &[GroupSetView]) -> String {
     if sets.is_empty() {
         return "No group sets.".to_owned();
     }
-    let columns = [
-        Column::name("GROUP SET"),
-        Column::fixed("READY"),
-        Column::fixed("GLOBAL"),
-        Column::name("GROUPS"),
-        Column::name("STARTS AFTER"),
-    ];
-    let rows: Vec<Vec<Cell>> = sets
-        .iter()
-        .map(|set| {
-            vec![
-                Cell::new(&set.name),
-                Cell::new(ready(set)),
-                Cell::new(if set.is_global { "yes" } else { "-" }),
-                Cell::new(names(&set.groups)),
-                Cell::new(names(&set.depends_on)),
-            ]
-        })
-        .collect();
-    table(page, &columns, &rows)
+    Table::of(sets)
+        .name("GROUP SET", |set| Cell::new(&set.name))
+        .fixed("READY", |set| Cell::new(ready(set)))
+        .fixed("GLOBAL", |set| Cell::new(if set.is_global { "yes" } else { "-" }))
+        .name("GROUPS", |set| Cell::new(names(&set.groups)))
+        .name("STARTS AFTER", |set| Cell::new(names(&set.depends_on)))
+        .render(page)
 }
 
 fn ready(set: &GroupSetView) -> String {

@@ -1,38 +1,23 @@
 //! Renders affinity rules and fault domains.
 
-use super::super::{Cell, Column, Page, key_values, names, or_dash};
-use crate::render::table;
+use super::super::{Cell, Page, Table, key_values, names, or_dash};
 use crate::view::{AffinityRuleView, FaultDomainView};
 
-fn yes_or_no(flag: bool) -> &'static str {
-    if flag { "yes" } else { "no" }
-}
-
 pub(crate) fn affinity_rule_list(page: &Page, rules: &[AffinityRuleView]) -> String {
-    let columns = [
-        Column::name("RULE"),
-        Column::fixed("TYPE"),
-        Column::fixed("ENABLED"),
-        Column::text("GROUPS"),
-        Column::cause("VIOLATED"),
-    ];
-    let row = |rule: &AffinityRuleView| {
-        vec![
-            Cell::new(&rule.name),
-            Cell::new(or_dash(rule.kind.as_deref())),
-            Cell::new(yes_or_no(rule.enabled)),
-            Cell::new(names(&rule.groups)),
-            Cell::coloured_as("Error", rule.violation.as_deref().unwrap_or_default()),
-        ]
-    };
-    table(page, &columns, &rules.iter().map(row).collect::<Vec<_>>())
+    Table::of(rules)
+        .name("RULE", |rule| Cell::new(&rule.name))
+        .fixed("TYPE", |rule| Cell::new(or_dash(rule.kind.as_deref())))
+        .fixed("ENABLED", |rule| Cell::yes_or_no(rule.enabled))
+        .text("GROUPS", |rule| Cell::new(names(&rule.groups)))
+        .cause("VIOLATED", |rule| Cell::coloured_as("Error", rule.violation.as_deref().unwrap_or_default()))
+        .render(page)
 }
 
 pub(crate) fn affinity_rule_page(page: &Page, rule: &AffinityRuleView) -> String {
     let mut list = vec![
         ("Affinity rule", Cell::new(&rule.name)),
         ("Type", Cell::new(or_dash(rule.kind.as_deref()))),
-        ("Enabled", Cell::new(yes_or_no(rule.enabled))),
+        ("Enabled", Cell::yes_or_no(rule.enabled)),
         ("Groups", Cell::new(names(&rule.groups))),
         ("Id", Cell::new(&rule.id)),
     ];
@@ -43,17 +28,12 @@ pub(crate) fn affinity_rule_page(page: &Page, rule: &AffinityRuleView) -> String
 }
 
 pub(crate) fn fault_domain_list(page: &Page, domains: &[FaultDomainView]) -> String {
-    let columns =
-        [Column::name("FAULT DOMAIN"), Column::fixed("TYPE"), Column::name("PARENT"), Column::text("LOCATION")];
-    let row = |domain: &FaultDomainView| {
-        vec![
-            Cell::new(&domain.name),
-            Cell::new(&domain.kind),
-            Cell::new(or_dash(domain.parent.as_deref())),
-            Cell::new(domain.location.as_deref().unwrap_or_default()),
-        ]
-    };
-    table(page, &columns, &domains.iter().map(row).collect::<Vec<_>>())
+    Table::of(domains)
+        .name("FAULT DOMAIN", |domain| Cell::new(&domain.name))
+        .fixed("TYPE", |domain| Cell::new(&domain.kind))
+        .name("PARENT", |domain| Cell::new(or_dash(domain.parent.as_deref())))
+        .text("LOCATION", |domain| Cell::new(domain.location.as_deref().unwrap_or_default()))
+        .render(page)
 }
 
 pub(crate) fn fault_domain_page(page: &Page, domain: &FaultDomainView) -> String {

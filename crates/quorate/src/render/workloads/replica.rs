@@ -1,31 +1,25 @@
 //! Renders replicas.
 
-use crate::render::{Cell, Column, Page, or_dash, table};
+use crate::render::{Cell, Page, Table};
 use crate::view::workloads::replica::ReplicaView;
+use indicatif::HumanBytes;
 
 pub(crate) fn replica_list(page: &Page, replicas: &[ReplicaView]) -> String {
     if replicas.is_empty() {
         return "No replicas.\n".into();
     }
-    let columns = [
-        Column::name("RESOURCE"),
-        Column::name("NODE"),
-        Column::fixed("ROLE"),
-        Column::fixed("TIMELINE"),
-        Column::fixed("LAG"),
-        Column::cause("STATUS"),
-    ];
-    let row = |replica: &ReplicaView| {
-        let status =
-            [replica.score.map(|score| format!("score {score}")), replica.activity.clone(), replica.problem.clone()];
-        vec![
-            Cell::new(&replica.resource),
-            Cell::new(&replica.node),
-            Cell::new(&replica.role),
-            Cell::new(or_dash(replica.timeline.map(|timeline| timeline.to_string()).as_deref())),
-            Cell::new(or_dash(replica.lag_bytes.map(|bytes| indicatif::HumanBytes(bytes).to_string()).as_deref())),
-            Cell::new(Vec::from_iter(status.into_iter().flatten()).join("; ")),
-        ]
-    };
-    table(page, &columns, &Vec::from_iter(replicas.iter().map(row)))
+    Table::of(replicas)
+        .name("RESOURCE", |replica| Cell::new(&replica.resource))
+        .name("NODE", |replica| Cell::new(&replica.node))
+        .fixed("ROLE", |replica| Cell::new(&replica.role))
+        .fixed("TIMELINE", |replica| Cell::new(replica.timeline.map_or("-".into(), |timeline| timeline.to_string())))
+        .fixed("LAG", |replica| Cell::new(replica.lag_bytes.map_or("-".into(), |bytes| HumanBytes(bytes).to_string())))
+        .cause("STATUS", status)
+        .render(page)
+}
+
+fn status(replica: &ReplicaView) -> Cell {
+    let parts =
+        [replica.score.map(|score| format!("score {score}")), replica.activity.clone(), replica.problem.clone()];
+    Cell::new(Vec::from_iter(parts.into_iter().flatten()).join("; "))
 }

@@ -1,34 +1,20 @@
 //! Renders resources and resource types.
 
-use super::super::{Cell, Column, Page, key_values, names, or_dash};
+use super::super::{Cell, Page, Table, key_values, names, or_dash};
 use crate::render::monitoring::event::short_time;
+use crate::render::status_flags;
 use crate::render::text::printable;
-use crate::render::{status_flags, table};
 use crate::view::{AgentView, LogLineView, ResourceDetailView, ResourceTypeView, ResourceView};
 
 pub(crate) fn resource_list(page: &Page, resources: &[ResourceView]) -> String {
-    let columns = [
-        Column::name("RESOURCE"),
-        Column::name("GROUP"),
-        Column::name("TYPE"),
-        Column::fixed("STATE"),
-        Column::name("OWNER"),
-        Column::cause("STATUS"),
-    ];
-    let rows: Vec<Vec<Cell>> = resources
-        .iter()
-        .map(|resource| {
-            vec![
-                Cell::new(&resource.name),
-                Cell::new(&resource.group),
-                Cell::new(&resource.type_name),
-                Cell::state(&resource.state),
-                Cell::new(or_dash(resource.owner.as_deref())),
-                Cell::new(resource.status_text.as_deref().unwrap_or_default()),
-            ]
-        })
-        .collect();
-    table(page, &columns, &rows)
+    Table::of(resources)
+        .name("RESOURCE", |resource| Cell::new(&resource.name))
+        .name("GROUP", |resource| Cell::new(&resource.group))
+        .name("TYPE", |resource| Cell::new(&resource.type_name))
+        .fixed("STATE", |resource| Cell::state(&resource.state))
+        .name("OWNER", |resource| Cell::new(or_dash(resource.owner.as_deref())))
+        .cause("STATUS", |resource| Cell::new(resource.status_text.as_deref().unwrap_or_default()))
+        .render(page)
 }
 
 /// Formats a log line: `2026-01-31 12:00:00.123  n1  listening on 8080`.
@@ -80,26 +66,13 @@ fn resource_details(page: &Page, ResourceDetailView { resource, usage, .. }: &Re
 }
 
 pub(crate) fn resource_type_list(page: &Page, types: &[ResourceTypeView]) -> String {
-    let columns = [
-        Column::name("TYPE"),
-        Column::name("DISPLAY NAME"),
-        Column::name("RUN BY"),
-        Column::fixed("RESOURCES"),
-        Column::fixed("BUILT IN"),
-    ];
-    let rows: Vec<Vec<Cell>> = types
-        .iter()
-        .map(|resource_type| {
-            vec![
-                Cell::new(&resource_type.name),
-                Cell::new(&resource_type.display_name),
-                Cell::new(&resource_type.dll_name),
-                Cell::number(resource_type.resources.len()),
-                Cell::new(if resource_type.built_in { "yes" } else { "no" }),
-            ]
-        })
-        .collect();
-    table(page, &columns, &rows)
+    Table::of(types)
+        .name("TYPE", |resource_type| Cell::new(&resource_type.name))
+        .name("DISPLAY NAME", |resource_type| Cell::new(&resource_type.display_name))
+        .name("RUN BY", |resource_type| Cell::new(&resource_type.dll_name))
+        .fixed("RESOURCES", |resource_type| Cell::number(resource_type.resources.len()))
+        .fixed("BUILT IN", |resource_type| Cell::yes_or_no(resource_type.built_in))
+        .render(page)
 }
 
 pub(crate) fn resource_type_page(page: &Page, resource_type: &ResourceTypeView) -> String {
@@ -112,7 +85,7 @@ pub(crate) fn resource_type_page(page: &Page, resource_type: &ResourceTypeView) 
         ("Possible owners", Cell::new(names(&resource_type.possible_owners))),
         ("Resources", Cell::new(names(&resource_type.resources))),
         ("Class", Cell::number(resource_type.resource_class)),
-        ("Built in", Cell::new(if resource_type.built_in { "yes" } else { "no" })),
+        ("Built in", Cell::yes_or_no(resource_type.built_in)),
     ];
     key_values(page, &list)
 }
@@ -121,12 +94,12 @@ pub(crate) fn agent_list(page: &Page, agents: &[AgentView]) -> String {
     if agents.is_empty() {
         return "No OCF agents are installed on this machine; Debian's resource-agents package has 140.".to_owned();
     }
-    let columns = [Column::name("TYPE"), Column::fixed("USABLE"), Column::text("DESCRIPTION")];
-    let row = |agent: &AgentView| {
-        let usable = if agent.refused.is_none() { "yes" } else { "no" };
-        let description =
-            if agent.meaning.is_empty() { agent.refused.as_deref().unwrap_or_default() } else { &agent.meaning };
-        vec![Cell::new(&agent.name), Cell::new(usable), Cell::new(description)]
-    };
-    table(page, &columns, &agents.iter().map(row).collect::<Vec<_>>())
+    Table::of(agents)
+        .name("TYPE", |agent| Cell::new(&agent.name))
+        .fixed("USABLE", |agent| Cell::yes_or_no(agent.refused.is_none()))
+        .text("DESCRIPTION", |agent| match agent.meaning.as_str() {
+            "" => Cell::new(agent.refused.as_deref().unwrap_or_default()),
+            meaning => Cell::new(meaning),
+        })
+        .render(page)
 }

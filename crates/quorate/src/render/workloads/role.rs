@@ -1,26 +1,19 @@
 //! Renders the plan of a role, for `role create --dry-run`.
 
-use super::super::{Cell, Column, Page};
-use crate::render::{printable, table};
+use super::super::{Cell, Page, Table};
+use crate::render::printable;
 use crate::view::RolePlanView;
 use std::collections::BTreeMap;
 
 pub(crate) fn role_plan_page(page: &Page, plan: &RolePlanView) -> String {
-    let columns =
-        [Column::name("RESOURCE"), Column::fixed("TYPE"), Column::cause("SETTINGS"), Column::name("DEPENDS ON")];
-    let rows: Vec<Vec<Cell>> = plan
-        .resources
-        .iter()
-        .map(|resource| {
-            vec![
-                Cell::new(&resource.name),
-                Cell::new(resource.type_name),
-                Cell::new(settings(&resource.properties)),
-                Cell::new(if resource.dependencies.is_empty() { "-" } else { &resource.dependencies }),
-            ]
-        })
-        .collect();
-    let mut text = format!("Group {} would have these resources:\n\n{}", plan.group, table(page, &columns, &rows));
+    let resources = Table::of(&plan.resources)
+        .name("RESOURCE", |resource| Cell::new(&resource.name))
+        .fixed("TYPE", |resource| Cell::new(resource.type_name))
+        .cause("SETTINGS", |resource| Cell::new(settings(&resource.properties)))
+        .name("DEPENDS ON", |resource| {
+            Cell::new(if resource.dependencies.is_empty() { "-" } else { &resource.dependencies })
+        });
+    let mut text = format!("Group {} would have these resources:\n\n{}", plan.group, resources.render(page));
     if !plan.properties.is_empty() {
         text += &format!("\nIts properties: {}\n", printable(&settings(&plan.properties)));
     }

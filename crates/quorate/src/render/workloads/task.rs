@@ -1,32 +1,20 @@
 //! Renders scheduled tasks.
 
 use crate::render::Page;
-use crate::render::table::{Cell, Column, key_values, table};
-use crate::view::{RunView, TaskView};
+use crate::render::table::{Cell, Table, key_values};
+use crate::view::TaskView;
 
 pub(crate) fn task_list(page: &Page, tasks: &[TaskView]) -> String {
-    let columns = [
-        Column::name("TASK"),
-        Column::fixed("STATE"),
-        Column::name("OWNER"),
-        Column::name("SCHEDULE"),
-        Column::name("LAST RUN"),
-    ];
-    let row = |task: &TaskView| {
-        let last = task.runs.last().map_or("-", |run| &run.result);
-        vec![
-            Cell::new(&task.name),
-            Cell::state(&task.state),
-            Cell::new(&task.owner),
-            Cell::new(&task.schedule),
-            Cell::new(last),
-        ]
-    };
     if tasks.is_empty() {
-        "No tasks.".into()
-    } else {
-        table(page, &columns, &tasks.iter().map(row).collect::<Vec<_>>())
+        return "No tasks.".into();
     }
+    Table::of(tasks)
+        .name("TASK", |task| Cell::new(&task.name))
+        .fixed("STATE", |task| Cell::state(&task.state))
+        .name("OWNER", |task| Cell::new(&task.owner))
+        .name("SCHEDULE", |task| Cell::new(&task.schedule))
+        .name("LAST RUN", |task| Cell::new(task.runs.last().map_or("-", |run| &run.result)))
+        .render(page)
 }
 
 pub(crate) fn task_page(page: &Page, task: &TaskView) -> String {
@@ -39,12 +27,10 @@ pub(crate) fn task_page(page: &Page, task: &TaskView) -> String {
         ("Schedule", Cell::new(&task.schedule)),
         ("Command", Cell::new(&task.command)),
     ];
-    let row = |run: &RunView| vec![Cell::new(&run.started), Cell::new(&run.node), Cell::new(&run.result)];
-    let rows: Vec<_> = task.runs.iter().map(row).collect();
-    let runs = if rows.is_empty() {
-        "No runs yet.".into()
-    } else {
-        table(page, &[Column::fixed("STARTED"), Column::name("NODE"), Column::name("RESULT")], &rows)
-    };
+    let runs = Table::of(&task.runs)
+        .fixed("STARTED", |run| Cell::new(&run.started))
+        .name("NODE", |run| Cell::new(&run.node))
+        .name("RESULT", |run| Cell::new(&run.result));
+    let runs = if task.runs.is_empty() { "No runs yet.".into() } else { runs.render(page) };
     format!("{}\n{runs}", key_values(page, &facts))
 }
