@@ -58,6 +58,19 @@ impl Outcome {
         Outcome { view: Some(Box::new((view, render))), ..Outcome::default() }
     }
 
+    /// Returns the view of one object, which `render` shows to people.
+    pub(crate) fn page<T: Serialize + 'static>(object: impl Into<T>, render: fn(&Page, &T) -> String) -> Outcome {
+        Outcome::new(object.into(), move |view, page| render(page, view))
+    }
+
+    /// Returns the views of several objects, which `render` shows to people.
+    pub(crate) fn list<T: Serialize + 'static>(
+        objects: Vec<impl Into<T>>,
+        render: fn(&Page, &[T]) -> String,
+    ) -> Outcome {
+        Outcome::new(Vec::from_iter(objects.into_iter().map(Into::<T>::into)), move |views, page| render(page, views))
+    }
+
     /// Reports that a change is complete or in progress. `sentence` describes the change, and `reply` says how far it
     /// has got.
     pub(crate) fn done(reply: Reply, sentence: impl Into<String>) -> Outcome {

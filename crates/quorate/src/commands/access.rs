@@ -19,7 +19,7 @@ pub(super) async fn run(session: &Session<'_>, command: Arguments) -> Result<Out
             let expiry = session.client.token_expiry().await?;
             let views =
                 Vec::from_iter(entries.map(|entry| AccessEntryView::new(entry, &names, expiry.get(&entry.sid))));
-            Ok(Outcome::new(views, |views, page| render::access_list(page, views)))
+            Ok(Outcome::list(views, render::access_list))
         }
         Arguments::Grant { account, rights } => {
             let rights = rights.rights();

@@ -100,7 +100,7 @@ pub(super) async fn history(session: &Session<'_>, args: History) -> Result<Outc
     }
     let excess = if args.limit == 0 { 0 } else { views.len().saturating_sub(args.limit as usize) };
     views.drain(..excess);
-    Ok(Outcome::new(views, |views, page| render::history_page(page, views)))
+    Ok(Outcome::list(views, render::history_page))
 }
 
 pub(super) async fn revert(session: &Session<'_>, args: Revert) -> Result<Outcome, Failure> {

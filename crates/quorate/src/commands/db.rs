@@ -20,7 +20,7 @@ pub(super) async fn run(session: &Session<'_>, command: Arguments) -> Result<Out
         }
         Arguments::Get { path, name: None } | Arguments::List { path } => {
             let view = key_view(session.client.key(&path).await?);
-            Ok(Outcome::new(view, |view, page| render::key_page(page, view)))
+            Ok(Outcome::page(view, render::key_page))
         }
         Arguments::Set { path, name, value, value_type } => {
             let (Some(name), Some(value)) = (name, value) else {
@@ -44,7 +44,7 @@ pub(super) async fn run(session: &Session<'_>, command: Arguments) -> Result<Out
             let name = if path.is_empty() { "Cluster".to_owned() } else { path.clone() };
             let depth = u32::try_from(depth).unwrap_or(u32::MAX);
             let view = tree(name, session.client.key_tree(&path, depth).await?);
-            Ok(Outcome::new(view, |view, page| render::tree_page(page, view)))
+            Ok(Outcome::page(view, render::tree_page))
         }
         Arguments::Batch { file, root } => {
             let steps = db_batch::read(&file)?;

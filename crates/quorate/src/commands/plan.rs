@@ -17,7 +17,7 @@ use crate::outcome::Outcome;
 use crate::output::Output;
 use crate::render;
 use crate::shell;
-use crate::view::{ChangedObjectView, LossView, PlanView};
+use crate::view::{ChangedObjectView, PlanView};
 use client::{Client, merge_changes};
 use config_file::DiffFormatter;
 use model::Win32Code;
@@ -81,7 +81,7 @@ impl<'a> Planner<'a> {
         let mut view = PlanView::new(plan, &client.account_names().await?)
             .with_command(command_with_token(&self.user_options.typed, &token), token);
         (view.changes, view.notes) = (planned_changes(client, &self.actual).await?, self.output.take_notes());
-        Ok(Outcome::new(view, |view, page| render::plan_page(page, view)))
+        Ok(Outcome::page(view, render::plan_page))
     }
 }
 
@@ -199,8 +199,7 @@ pub(super) async fn run(session: &Session<'_>, command: PlanCommand) -> Result<O
     let client = session.client.clone().planning();
     match command {
         PlanCommand::NodeLoss { nodes } if nodes.is_empty() => {
-            let views: Vec<LossView> = client.losses().await?.into_iter().map(LossView::from).collect();
-            return Ok(Outcome::new(views, |views, page| render::losses_page(page, views)));
+            return Ok(Outcome::list(client.losses().await?, render::losses_page));
         }
         PlanCommand::NodeLoss { nodes } => client.suppose_loss(&nodes).await?,
         PlanCommand::Drain { nodes } => {
@@ -215,5 +214,5 @@ pub(super) async fn run(session: &Session<'_>, command: PlanCommand) -> Result<O
         }
     }
     let view = PlanView::new(client.plan().await?, &client.account_names().await?);
-    Ok(Outcome::new(view, |view, page| render::plan_page(page, view)))
+    Ok(Outcome::page(view, render::plan_page))
 }

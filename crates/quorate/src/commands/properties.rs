@@ -7,7 +7,7 @@ use crate::exit_status::Failure;
 use crate::input::property_value;
 use crate::outcome::Outcome;
 use crate::render;
-use crate::view::{DecodedProperty, PropertyView};
+use crate::view::DecodedProperty;
 use client::{Client, Object, Transaction};
 use model::fold;
 use model::property::input::{Assignment, Input};
@@ -23,8 +23,7 @@ fn scope_of(private: bool) -> PropertyScope {
 
 pub(super) async fn list(session: &Session<'_>, object: Object<'_>, which: Properties) -> Result<Outcome, Failure> {
     let listed = session.client.properties(object, scope_of(which.private)).await?;
-    let views: Vec<PropertyView> = listed.into_iter().map(|property| DecodedProperty::new(property).into()).collect();
-    Ok(Outcome::new(views, |views, page| render::property_list(page, views)))
+    Ok(Outcome::list(listed.into_iter().map(DecodedProperty::new).collect(), render::property_list))
 }
 
 /// Applies the assignments in `set`. `label` names the object in the confirmation message.

@@ -27,7 +27,7 @@ pub(crate) async fn run(session: &Session<'_>, command: Arguments) -> Result<Out
             for alert in client.alerts().await? {
                 views.push(view(session, alert).await);
             }
-            Ok(Outcome::new(views, |views, page| render::alert_list(page, views)))
+            Ok(Outcome::list(views, render::alert_list))
         }
         Arguments::Show { alert } => show(session, &alert).await,
         Arguments::Create { alert, events, way } => {
@@ -69,12 +69,12 @@ async fn silence(session: &Session<'_>, mut names: Vec<String>, time: Duration) 
         session.client.silence_alert(name, time).await?;
         views.push(view(session, session.client.alert(name).await?).await);
     }
-    Ok(Outcome::new(views, |views, page| render::alert_list(page, views)))
+    Ok(Outcome::list(views, render::alert_list))
 }
 
 async fn show(session: &Session<'_>, name: &str) -> Result<Outcome, Failure> {
     let view = view(session, session.client.alert(name).await?).await;
-    Ok(Outcome::new(view, |view, page| render::alert_page(page, view)))
+    Ok(Outcome::page(view, render::alert_page))
 }
 
 /// Builds the view of an alert, with the current names of its objects.
@@ -178,7 +178,7 @@ async fn log(session: &Session<'_>, name: Option<&str>) -> Result<Outcome, Failu
         views.extend(deliveries.into_iter().map(|delivery| DeliveryView::new(&name, delivery)));
     }
     views.sort_by(|one, other| one.time.cmp(&other.time));
-    Ok(Outcome::new(views, |views, page| render::delivery_list(page, views)))
+    Ok(Outcome::list(views, render::delivery_list))
 }
 
 #[cfg(test)]

@@ -19,7 +19,7 @@ pub(crate) async fn run(session: &Session<'_>, args: Explain) -> Result<Outcome,
     let name = args.name.unwrap_or_default();
     let explained = session.client.explain(args.kind.map(Into::into), &name, at_ms).await?;
     let view = ExplanationView::new(explained, &session.client.account_names().await?);
-    Ok(Outcome::new(view, |view, page| render::explanation_page(page, view)))
+    Ok(Outcome::page(view, render::explanation_page))
 }
 
 /// Explains an event number. Needs no cluster.

@@ -5,17 +5,12 @@ use crate::args::monitoring::health::HealthCommand as Arguments;
 use crate::exit_status::Failure;
 use crate::outcome::Outcome;
 use crate::render;
-use crate::view::HealthFaultView;
 use client::Reply;
 use model::health::HealthFault;
 
 pub(crate) async fn run(session: &Session<'_>, command: Arguments) -> Result<Outcome, Failure> {
     match command {
-        Arguments::List => {
-            let faults = session.client.health_faults().await?;
-            let views: Vec<_> = faults.into_iter().map(HealthFaultView::from).collect();
-            Ok(Outcome::new(views, |views, page| render::health_list(page, views)))
-        }
+        Arguments::List => Ok(Outcome::list(session.client.health_faults().await?, render::health_list)),
         Arguments::Add(fault) => {
             let fault = HealthFault {
                 id: fault.id,

@@ -15,8 +15,7 @@ pub(crate) const VALIDATION_TIMEOUT: Duration = Duration::from_secs(2);
 
 /// Prints the connected service's local status.
 pub(crate) async fn node_status(session: &Session<'_>) -> Result<Outcome, Failure> {
-    let view = StatusView::from(session.client.status().await?);
-    Ok(Outcome::new(view, |view, page| render::status_page(page, view)))
+    Ok(Outcome::page(session.client.status().await?, render::status_page))
 }
 
 pub(crate) async fn cluster_status(session: &Session<'_>, check: bool) -> Result<Outcome, Failure> {
@@ -53,7 +52,7 @@ pub(crate) async fn validate(session: &Session<'_>, check: bool) -> Result<Outco
     let views: Vec<FindingView> = session.client.validate().await?.into_iter().map(FindingView::from).collect();
     // Nothing repairs the fact that a node is a virtual machine, so it must not fail a monitoring check for good.
     let is_healthy = views.iter().all(|finding| finding.severity == "Passed" || finding.check == HYPERVISOR_CHECK);
-    let mut outcome = Outcome::new(views, |views, page| render::findings_page(page, views));
+    let mut outcome = Outcome::list(views, render::findings_page);
     outcome.failed_check = failed_check(check, is_healthy);
     Ok(outcome)
 }

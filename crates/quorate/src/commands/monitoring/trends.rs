@@ -15,7 +15,7 @@ pub(crate) async fn trends(session: &Session<'_>) -> Result<Outcome, Failure> {
     let [lease_margin_ms, replication_lag_bytes] =
         [trends.lease_margins, trends.replication_lag].map(|all| all.into_iter().map(SeriesView::from).collect());
     let view = TrendsView { lease_margin_ms, replication_lag_bytes };
-    Ok(Outcome::new(view, |view, page| trends_page(page, view)))
+    Ok(Outcome::page(view, trends_page))
 }
 
 pub(crate) async fn timeline(session: &Session<'_>, group: Option<&str>, limit: u32) -> Result<Outcome, Failure> {

@@ -20,10 +20,7 @@ const LUKS: &str = "crypto_LUKS";
 
 pub(crate) async fn run(session: &Session<'_>, command: Arguments) -> Result<Outcome, Failure> {
     match command {
-        Arguments::List => {
-            let views: Vec<DiskView> = list(session).await?.into_iter().map(DiskView::from).collect();
-            Ok(Outcome::new(views, |views, page| render::disk_list(page, views)))
-        }
+        Arguments::List => Ok(Outcome::list(list(session).await?, render::disk_list)),
         Arguments::Add(NewDisk { all_available: true, group, .. }) => {
             add_all(session, list(session).await?, group).await
         }
@@ -209,7 +206,7 @@ async fn add_all(session: &Session<'_>, disks: Vec<Disk>, group: Option<String>)
     for disk in disks {
         added.push(add(session, &disk, NewDisk { group: group.clone(), ..NewDisk::default() }).await?);
     }
-    Ok(Outcome::new(added, |added, page| render::resource_list(page, added)))
+    Ok(Outcome::list(added, render::resource_list))
 }
 
 async fn add(session: &Session<'_>, disk: &Disk, new: NewDisk) -> Result<ResourceView, Failure> {

@@ -16,10 +16,7 @@ use model::VolumeState;
 pub(crate) async fn run(session: &Session<'_>, command: Arguments) -> Result<Outcome, Failure> {
     let client = &session.client;
     match command {
-        Arguments::List => {
-            let views: Vec<VolumeView> = client.volumes().await?.volumes.into_iter().map(VolumeView::from).collect();
-            Ok(Outcome::new(views, |views, page| render::volume_list(page, views)))
-        }
+        Arguments::List => Ok(Outcome::list(client.volumes().await?.volumes, render::volume_list)),
         Arguments::Add { disk, name } => {
             let name = name.as_deref();
             let share = async |disk: &str| Ok((client.share_disk(disk, name).await?, disk.to_owned()));

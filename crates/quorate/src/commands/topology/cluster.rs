@@ -20,10 +20,7 @@ use std::path::Path;
 pub(crate) async fn run(session: &Session<'_>, command: Arguments) -> Result<Outcome, Failure> {
     match command {
         Arguments::Create { name, address, node_name } => create(session, &name, address, node_name).await,
-        Arguments::Show => {
-            let view = ClusterView::from(session.client.cluster().await?);
-            Ok(Outcome::new(view, |view, page| render::cluster_page(page, view)))
-        }
+        Arguments::Show => Ok(Outcome::page(session.client.cluster().await?, render::cluster_page)),
         Arguments::Set { set } => properties::set(session, Object::Cluster, &set, "the cluster").await,
         Arguments::Rename { name } => {
             let sentence = format!("Renamed the cluster to {name}");

@@ -22,7 +22,7 @@ pub(crate) async fn run(session: &Session<'_>, command: Arguments) -> Result<Out
     match command {
         Arguments::Show => {
             let view = NameServerView::new(client.name_server().await?, client.resources().await?);
-            Ok(Outcome::new(view, |view, page| render::name_server_page(page, view)))
+            Ok(Outcome::page(view, render::name_server_page))
         }
         Arguments::Set(NameServer { server: Some(address), zone: Some(zone), key, no_test, .. }) => {
             let key = key.as_deref().map(read_key).transpose()?;

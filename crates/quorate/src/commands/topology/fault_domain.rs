@@ -6,17 +6,13 @@ use crate::commands::properties;
 use crate::exit_status::Failure;
 use crate::outcome::Outcome;
 use crate::render;
-use crate::view::FaultDomainView;
 use client::{Object, PropertyChange, PropertyScope, Reply, Transaction};
 use model::Value;
 
 pub(crate) async fn run(session: &Session<'_>, command: Arguments) -> Result<Outcome, Failure> {
     let client = &session.client;
     match command {
-        Arguments::List => {
-            let views: Vec<_> = client.fault_domains().await?.into_iter().map(FaultDomainView::from).collect();
-            Ok(Outcome::new(views, |views, page| render::fault_domain_list(page, views)))
-        }
+        Arguments::List => Ok(Outcome::list(client.fault_domains().await?, render::fault_domain_list)),
         Arguments::Show { domain } => show(session, &domain).await,
         Arguments::Create { name, kind, parent } => {
             let id = client.create_fault_domain(&name, kind.kind(), parent.as_deref()).await?;
@@ -50,6 +46,5 @@ pub(crate) async fn run(session: &Session<'_>, command: Arguments) -> Result<Out
 }
 
 async fn show(session: &Session<'_>, domain: &str) -> Result<Outcome, Failure> {
-    let view = FaultDomainView::from(session.client.fault_domain(domain).await?);
-    Ok(Outcome::new(view, |view, page| render::fault_domain_page(page, view)))
+    Ok(Outcome::page(session.client.fault_domain(domain).await?, render::fault_domain_page))
 }

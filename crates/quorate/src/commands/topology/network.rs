@@ -7,20 +7,13 @@ use crate::commands::properties;
 use crate::exit_status::Failure;
 use crate::outcome::Outcome;
 use crate::render;
-use crate::view::{NetworkInterfaceView, NetworkView};
 use client::{Object, Reply};
 
 pub(crate) async fn run(session: &Session<'_>, command: Arguments) -> Result<Outcome, Failure> {
     let client = &session.client;
     match command {
-        Arguments::List => {
-            let views: Vec<_> = client.networks().await?.into_iter().map(NetworkView::from).collect();
-            Ok(Outcome::new(views, |views, page| render::network_list(page, views)))
-        }
-        Arguments::Show { network } => {
-            let view = NetworkView::from(client.network(&network).await?);
-            Ok(Outcome::new(view, |view, page| render::network_page(page, view)))
-        }
+        Arguments::List => Ok(Outcome::list(client.networks().await?, render::network_list)),
+        Arguments::Show { network } => Ok(Outcome::page(client.network(&network).await?, render::network_page)),
         Arguments::Rename { network, name } => {
             client.rename_network(&network, &name).await?;
             Ok(Outcome::done(Reply::Done, format!("Renamed network {network} to {name}")))
@@ -38,13 +31,10 @@ async fn interface(session: &Session<'_>, command: NetworkInterfaceCommand) -> R
     let client = &session.client;
     match command {
         NetworkInterfaceCommand::List => {
-            let views: Vec<_> =
-                client.network_interfaces().await?.into_iter().map(NetworkInterfaceView::from).collect();
-            Ok(Outcome::new(views, |views, page| render::network_interface_list(page, views)))
+            Ok(Outcome::list(client.network_interfaces().await?, render::network_interface_list))
         }
         NetworkInterfaceCommand::Show { interface } => {
-            let view = NetworkInterfaceView::from(client.network_interface(&interface).await?);
-            Ok(Outcome::new(view, |view, page| render::network_interface_page(page, view)))
+            Ok(Outcome::page(client.network_interface(&interface).await?, render::network_interface_page))
         }
         NetworkInterfaceCommand::Set { interface, properties } => {
             let label = format!("network interface {interface}");

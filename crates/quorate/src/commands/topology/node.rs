@@ -21,10 +21,7 @@ use std::path::Path;
 pub(crate) async fn run(session: &Session<'_>, command: Arguments) -> Result<Outcome, Failure> {
     let client = &session.client;
     match command {
-        Arguments::List => {
-            let views: Vec<NodeView> = session.client.nodes().await?.into_iter().map(NodeView::from).collect();
-            Ok(Outcome::new(views, |views, page| render::node_list(page, views)))
-        }
+        Arguments::List => Ok(Outcome::list(session.client.nodes().await?, render::node_list)),
         Arguments::Show { node } => show(session, &node).await,
         Arguments::Status => status::node_status(session).await,
         Arguments::Add { name, address, code, storage, no_storage, settings, state_dir, socket } => {
@@ -212,8 +209,7 @@ pub(crate) fn reset(output: &Output, force: bool, settings: &Path, state_dir: &P
 }
 
 async fn show(session: &Session<'_>, node: &str) -> Result<Outcome, Failure> {
-    let view = NodeView::from(session.client.node(node).await?);
-    Ok(Outcome::new(view, |view, page| render::node_page(page, view)))
+    Ok(Outcome::page(session.client.node(node).await?, render::node_page))
 }
 
 /// Drains a node and, unless `--no-wait` is given, waits for the drain to finish.

@@ -6,19 +6,12 @@ use crate::exit_status::Failure;
 use crate::input::node_check::settings;
 use crate::outcome::Outcome;
 use crate::render::topology::node_check::{node_check_list, node_check_page};
-use crate::view::topology::node_check::NodeCheckView;
 
 pub(crate) async fn run(session: &Session<'_>, command: NodeCheckCommand) -> Result<Outcome, Failure> {
     let client = &session.client;
     match command {
-        NodeCheckCommand::List => {
-            let views = Vec::from_iter(client.node_checks().await?.into_iter().map(NodeCheckView::from));
-            Ok(Outcome::new(views, |views, page| node_check_list(page, views)))
-        }
-        NodeCheckCommand::Show { check } => {
-            let view = NodeCheckView::from(client.node_check(&check).await?);
-            Ok(Outcome::new(view, |view, page| node_check_page(page, view)))
-        }
+        NodeCheckCommand::List => Ok(Outcome::list(client.node_checks().await?, node_check_list)),
+        NodeCheckCommand::Show { check } => Ok(Outcome::page(client.node_check(&check).await?, node_check_page)),
         NodeCheckCommand::Create(definition) => {
             let name = &definition.check;
             let sentence = format!("Created node check {name}; to use it, set NodeChecks={name} on a group");

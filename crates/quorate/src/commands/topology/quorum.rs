@@ -32,7 +32,7 @@ pub(crate) async fn run(session: &Session<'_>, command: Arguments) -> Result<Out
             if view.quorum && view.witness.is_some() && view.losses_left == 1 {
                 view = view.with_findings(&recent_findings(client).await);
             }
-            Ok(Outcome::new(view, |view, page| render::quorum_page(page, view)))
+            Ok(Outcome::page(view, render::quorum_page))
         }
         Arguments::Set(Witness { file_share: Some(directory), .. }) => {
             client.set_file_share_witness(&directory, session.global.timeout).await?;

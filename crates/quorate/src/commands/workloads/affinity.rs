@@ -6,16 +6,12 @@ use crate::commands::properties;
 use crate::exit_status::Failure;
 use crate::outcome::Outcome;
 use crate::render;
-use crate::view::AffinityRuleView;
 use client::{Object, Reply, Transaction};
 
 pub(crate) async fn run(session: &Session<'_>, command: Arguments) -> Result<Outcome, Failure> {
     let client = &session.client;
     match command {
-        Arguments::List => {
-            let views: Vec<_> = client.affinity_rules().await?.into_iter().map(AffinityRuleView::from).collect();
-            Ok(Outcome::new(views, |views, page| render::affinity_rule_list(page, views)))
-        }
+        Arguments::List => Ok(Outcome::list(client.affinity_rules().await?, render::affinity_rule_list)),
         Arguments::Show { rule } => show(session, &rule).await,
         Arguments::Create { rule, kind, groups, enabled } => {
             client.create_affinity_rule(&rule, kind.kind(), &groups, enabled).await?;
@@ -47,6 +43,5 @@ pub(crate) async fn run(session: &Session<'_>, command: Arguments) -> Result<Out
 }
 
 async fn show(session: &Session<'_>, rule: &str) -> Result<Outcome, Failure> {
-    let view = AffinityRuleView::from(session.client.affinity_rule(rule).await?);
-    Ok(Outcome::new(view, |view, page| render::affinity_rule_page(page, view)))
+    Ok(Outcome::page(session.client.affinity_rule(rule).await?, render::affinity_rule_page))
 }

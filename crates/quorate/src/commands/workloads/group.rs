@@ -27,7 +27,7 @@ const FORBIDDEN_NODES: &str = "ForbiddenNodes";
 pub(crate) async fn run(session: &Session<'_>, command: Arguments) -> Result<Outcome, Failure> {
     let client = &session.client;
     match command {
-        Arguments::List => list(session).await,
+        Arguments::List => Ok(Outcome::list(client.groups().await?, render::group_list)),
         Arguments::Show { group } => show(session, &group).await,
         Arguments::Create { name, group_type, owner } => create(session, &name, group_type, owner).await,
         Arguments::Delete { groups, force } => {
@@ -64,11 +64,6 @@ pub(crate) async fn run(session: &Session<'_>, command: Arguments) -> Result<Out
     }
 }
 
-async fn list(session: &Session<'_>) -> Result<Outcome, Failure> {
-    let views: Vec<GroupView> = session.client.groups().await?.into_iter().map(GroupView::from).collect();
-    Ok(Outcome::new(views, |views, page| render::group_list(page, views)))
-}
-
 pub(crate) async fn show(session: &Session<'_>, name: &str) -> Result<Outcome, Failure> {
     let group = GroupView::from(session.client.group(name).await?);
     let resources = session.client.resources_of(&group.id).await?.into_iter();
@@ -77,7 +72,7 @@ pub(crate) async fn show(session: &Session<'_>, name: &str) -> Result<Outcome, F
     let node_checks = list_property(session, &group.id, GROUP_CHECKS).await?;
     let copies = copies::of_group(session, &group).await?;
     let view = GroupDetailView { group, resource_details, forbidden_nodes, node_checks, copies };
-    Ok(Outcome::new(view, |view, page| render::group_page(page, view)))
+    Ok(Outcome::page(view, render::group_page))
 }
 
 async fn create(session: &Session<'_>, name: &str, group_type: u32, owner: Option<String>) -> Result<Outcome, Failure> {

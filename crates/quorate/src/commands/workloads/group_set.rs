@@ -6,7 +6,7 @@ use crate::commands::properties;
 use crate::exit_status::Failure;
 use crate::outcome::Outcome;
 use crate::render;
-use crate::view::{GroupSetView, GroupView};
+use crate::view::GroupView;
 use client::{GroupDependency, Object, Reply, Transaction};
 
 use schemars::JsonSchema;
@@ -15,7 +15,7 @@ use serde::Serialize;
 pub(crate) async fn run(session: &Session<'_>, command: Arguments) -> Result<Outcome, Failure> {
     let client = &session.client;
     match command {
-        Arguments::List => list(session).await,
+        Arguments::List => Ok(Outcome::list(client.group_sets().await?, render::group_set_list)),
         Arguments::Show { set } => show(session, &set).await,
         Arguments::Create { name, groups } => create(session, &name, groups).await,
         Arguments::Delete { set } => {
@@ -59,14 +59,8 @@ async fn change_members(
     Ok(last)
 }
 
-async fn list(session: &Session<'_>) -> Result<Outcome, Failure> {
-    let views: Vec<GroupSetView> = session.client.group_sets().await?.into_iter().map(GroupSetView::from).collect();
-    Ok(Outcome::new(views, |views, page| render::group_set_list(page, views)))
-}
-
 async fn show(session: &Session<'_>, set: &str) -> Result<Outcome, Failure> {
-    let view = GroupSetView::from(session.client.group_set(set).await?);
-    Ok(Outcome::new(view, |view, page| render::group_set_page(page, view)))
+    Ok(Outcome::page(session.client.group_set(set).await?, render::group_set_page))
 }
 
 async fn create(session: &Session<'_>, name: &str, groups: Vec<String>) -> Result<Outcome, Failure> {

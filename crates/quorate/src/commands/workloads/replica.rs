@@ -5,17 +5,13 @@ use crate::commands::Session;
 use crate::exit_status::Failure;
 use crate::outcome::Outcome;
 use crate::render::workloads::replica::replica_list;
-use crate::view::workloads::replica::ReplicaView;
 use client::Reply;
 use replication::Change;
 use replication::request::{Operation, Request};
 
 pub(crate) async fn run(session: &Session<'_>, command: ReplicaCommand) -> Result<Outcome, Failure> {
     match command {
-        ReplicaCommand::List => {
-            let views = Vec::from_iter(session.client.replicas().await?.into_iter().map(ReplicaView::from));
-            Ok(Outcome::new(views, |views, page| replica_list(page, views)))
-        }
+        ReplicaCommand::List => Ok(Outcome::list(session.client.replicas().await?, replica_list)),
         ReplicaCommand::ForcePromotion { group, node, .. } => {
             let node = match node {
                 Some(name) => Some(session.client.node(&name).await?.id),

@@ -260,7 +260,7 @@ async fn list(session: &Session<'_>, group: Option<String>) -> Result<Outcome, F
     let resources = session.client.resources().await?.into_iter().map(ResourceView::from);
     let views: Vec<ResourceView> =
         resources.filter(|resource| group_id.as_ref().is_none_or(|id| resource.group_id == *id)).collect();
-    Ok(Outcome::new(views, |views, page| render::resource_list(page, views)))
+    Ok(Outcome::list(views, render::resource_list))
 }
 
 async fn show(session: &Session<'_>, resource: &str) -> Result<Outcome, Failure> {
@@ -284,7 +284,7 @@ async fn show(session: &Session<'_>, resource: &str) -> Result<Outcome, Failure>
         }
     }
     let view = ResourceDetailView { resource, last_words, usage };
-    Ok(Outcome::new(view, |view, page| render::resource_page(page, view)))
+    Ok(Outcome::page(view, render::resource_page))
 }
 
 async fn log(session: &Session<'_>, resource: &str, lines: u32, follow: bool) -> Result<Outcome, Failure> {

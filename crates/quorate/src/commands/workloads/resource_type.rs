@@ -7,7 +7,7 @@ use crate::commands::properties;
 use crate::exit_status::Failure;
 use crate::outcome::Outcome;
 use crate::output::Output;
-use crate::view::{AgentView, ResourceTypeView};
+use crate::view::AgentView;
 use crate::{render, type_test};
 use client::Object;
 use std::path::Path;
@@ -31,11 +31,7 @@ pub(crate) async fn run(session: &Session<'_>, command: Arguments) -> Result<Out
     let client = &session.client;
     match command {
         Arguments::Test { .. } => unreachable!("it needs no cluster"),
-        Arguments::List { .. } => {
-            let types = session.client.resource_types().await?;
-            let views: Vec<ResourceTypeView> = types.into_iter().map(ResourceTypeView::from).collect();
-            Ok(Outcome::new(views, |views, page| render::resource_type_list(page, views)))
-        }
+        Arguments::List { .. } => Ok(Outcome::list(client.resource_types().await?, render::resource_type_list)),
         Arguments::Show { type_name } => show(session, &type_name).await,
         Arguments::Create { type_name, dll_name, display_name, looks_alive_ms, is_alive_ms } => {
             let display_name = display_name.unwrap_or_else(|| type_name.clone());
@@ -66,6 +62,5 @@ fn absolute_library_path(given: String) -> String {
 }
 
 async fn show(session: &Session<'_>, type_name: &str) -> Result<Outcome, Failure> {
-    let view = ResourceTypeView::from(session.client.resource_type(type_name).await?);
-    Ok(Outcome::new(view, |view, page| render::resource_type_page(page, view)))
+    Ok(Outcome::page(session.client.resource_type(type_name).await?, render::resource_type_page))
 }

@@ -5,7 +5,7 @@ use super::group;
 use crate::args::workloads::role::{RoleCommand, RoleKind, VirtualMachine};
 use crate::exit_status::Failure;
 use crate::outcome::Outcome;
-use crate::view::{GroupView, RolePlanView};
+use crate::view::GroupView;
 use crate::wait::{self, GroupGoal};
 use crate::{input, render, shell};
 use client::role::{CreatedRole, RolePlan};
@@ -57,7 +57,7 @@ async fn create(session: &Session<'_>, kind: &RoleKind) -> Result<Outcome, Failu
 
 pub(super) async fn dry_run(session: &Session<'_>, plan: &RolePlan) -> Result<Outcome, Failure> {
     session.client.check_planned_role(plan).await?;
-    Ok(Outcome::new(RolePlanView::from(plan), |view, page| render::role_plan_page(page, view)))
+    Ok(Outcome::page(plan, render::role_plan_page))
 }
 
 /// A role that fails to come online is kept: its log shows why, and fixing a property may be enough.

@@ -23,7 +23,7 @@ pub(crate) async fn run(session: &Session<'_>, command: TaskCommand) -> Result<O
             for resource in session.client.resources().await?.into_iter().filter(|it| it.type_name == TYPE.name) {
                 views.push(view(session, resource).await?);
             }
-            Ok(Outcome::new(views, |views, page| render::task_list(page, views)))
+            Ok(Outcome::list(views, render::task_list))
         }
         TaskCommand::Show { task } => show(session, &task).await,
         TaskCommand::Create { name, schedule, command, group, mut properties } => {
@@ -80,7 +80,7 @@ async fn view(session: &Session<'_>, resource: ResourceView) -> Result<TaskView,
 
 async fn show(session: &Session<'_>, name: &str) -> Result<Outcome, Failure> {
     let view = view(session, find(session, name).await?).await?;
-    Ok(Outcome::new(view, |view, page| render::task_page(page, view)))
+    Ok(Outcome::page(view, render::task_page))
 }
 
 async fn create(
