@@ -100,7 +100,7 @@ fn candidates(prefix: &OsStr, names: Vec<String>) -> Vec<CompletionCandidate> {
 
 /// Returns no names if the cluster does not respond, since an error would disrupt the user's typing.
 fn fetch_names(names: NameKind) -> Vec<String> {
-    let Ok(runtime) = tokio::runtime::Builder::new_current_thread().enable_all().build() else { return Vec::new() };
+    let Ok(runtime) = crate::commands::runtime() else { return Vec::new() };
     let request = async {
         let client = connection::for_completion().await?;
         list(&client, names).await.ok()

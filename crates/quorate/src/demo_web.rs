@@ -20,11 +20,7 @@ const REQUEST_TIMEOUT: Duration = Duration::from_secs(10);
 const REQUEST_BYTES_MAX: usize = 16 * 1024;
 
 pub(crate) fn run(demo: &DemoWeb) -> Result<(), Failure> {
-    let runtime = tokio::runtime::Builder::new_current_thread()
-        .enable_all()
-        .build()
-        .map_err(|error| Failure::io("Cannot start the async runtime", &error))?;
-    runtime.block_on(serve(demo.listen))
+    crate::commands::runtime()?.block_on(serve(demo.listen))
 }
 
 async fn serve(address: SocketAddr) -> Result<(), Failure> {

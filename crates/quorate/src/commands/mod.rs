@@ -54,10 +54,7 @@ pub(crate) fn run(command: Command, global: &Global, output: &Output) -> Result<
     if let Some(result) = run_without_session(&command, global, output) {
         return result.map(|()| Outcome::default());
     }
-    let runtime = tokio::runtime::Builder::new_current_thread()
-        .enable_all()
-        .build()
-        .map_err(|error| Failure::io("Cannot start the async runtime", &error))?;
+    let runtime = runtime()?;
     let default_next = default_next_command(&command);
     let result: Result<Outcome, Failure> = runtime.block_on(async {
         let actual = connection::open(global, output).await?;
@@ -77,6 +74,12 @@ pub(crate) fn run(command: Command, global: &Global, output: &Output) -> Result<
         result.map_err(|failure| failure.in_view_of_changes(&session.client))
     });
     result.map_err(|failure| if failure.refusal.next.is_empty() { failure.next(default_next) } else { failure })
+}
+
+/// Starts a runtime on this thread.
+pub(crate) fn runtime() -> Result<tokio::runtime::Runtime, Failure> {
+    let runtime = tokio::runtime::Builder::new_current_thread().enable_all().build();
+    runtime.map_err(|error| Failure::io("Cannot start the async runtime", &error))
 }
 
 async fn dispatch(session: &Session<'_>, command: Command) -> Result<Outcome, Failure> {

@@ -19,10 +19,7 @@ const CHECK_TIMEOUT: Duration = Duration::from_secs(10);
 const PROBLEMS_SHOWN_MAX: usize = 5;
 
 pub(crate) fn run(args: &Check, global: &Global, output: &Output) -> Result<(), Failure> {
-    let runtime = tokio::runtime::Builder::new_current_thread()
-        .enable_all()
-        .build()
-        .map_err(|error| Failure::io("Cannot start the async runtime", &error))?;
+    let runtime = crate::commands::runtime()?;
     let timeout = global.timeout.min(CHECK_TIMEOUT);
     let result = runtime.block_on(async { tokio::time::timeout(timeout, run_check(args, global, output)).await });
     let result = result.unwrap_or_else(|_| {

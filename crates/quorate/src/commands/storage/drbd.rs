@@ -18,10 +18,8 @@ pub(crate) fn run_handler(args: &Arguments, global: &Global, output: &Output) ->
     if matches!(args, Arguments::Force { .. }) {
         return None;
     }
-    let runtime = tokio::runtime::Builder::new_current_thread().enable_all().build();
-    let result = runtime
-        .map_err(|error| Failure::io("Cannot start the async runtime", &error))
-        .and_then(|runtime| Ok(runtime.block_on(dispatch_handler(args, global, output))?));
+    let result =
+        crate::commands::runtime().and_then(|runtime| Ok(runtime.block_on(dispatch_handler(args, global, output))?));
     let status = result.unwrap_or_else(|Failure { refusal, .. }| {
         let next = if refusal.next.is_empty() { String::new() } else { format!(": `{}`", refusal.next) };
         output.note(&format!("{}{next}", refusal.message));
