@@ -41,7 +41,6 @@ pub(crate) enum ImportCommand {
     #[command(after_help = PACEMAKER_EXAMPLES)]
     Pacemaker {
         /// The output of `cibadmin --query` or `pcs cluster cib`, or - for standard input
-        #[arg(value_name = "FILE")]
         file: PathBuf,
     },
 }

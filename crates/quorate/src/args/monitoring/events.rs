@@ -9,7 +9,6 @@ use serde::Deserialize;
 #[derive(Args, Deserialize, Clone, Debug)]
 pub(crate) struct Events {
     /// Show only events of this object: name, ID or KIND:NAME (resource:Web); a group includes its resources
-    #[arg(value_name = "OBJECT")]
     pub(crate) object: Option<String>,
     /// Keep printing new events as they occur
     #[arg(short, long)]

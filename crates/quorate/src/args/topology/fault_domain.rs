@@ -13,7 +13,6 @@ pub(crate) enum FaultDomainCommand {
     /// Show a fault domain and its contents
     Show {
         /// Name or ID
-        #[arg(value_name = "DOMAIN")]
         domain: String,
     },
     /// Create a site, a rack or a chassis
@@ -29,7 +28,6 @@ pub(crate) enum FaultDomainCommand {
     /// Remove an empty fault domain
     Remove {
         /// Name or ID
-        #[arg(value_name = "DOMAIN")]
         domain: String,
     },
     /// Move a fault domain or node, or rename or describe a fault domain
@@ -37,7 +35,6 @@ pub(crate) enum FaultDomainCommand {
     #[group(required = true, multiple = true, id = "change")]
     Set {
         /// Name or ID of a fault domain, or name of a node
-        #[arg(value_name = "DOMAIN")]
         domain: String,
         /// New name
         #[arg(long, group = "change")]
@@ -58,7 +55,6 @@ pub(crate) enum FaultDomainCommand {
     /// List the properties of a fault domain with their values
     Properties {
         /// Name or ID
-        #[arg(value_name = "DOMAIN")]
         domain: String,
         #[command(flatten)]
         #[serde(flatten)]

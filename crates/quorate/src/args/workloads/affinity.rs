@@ -13,13 +13,9 @@ pub(crate) enum AffinityCommand {
     /// List the affinity rules
     List,
     /// Show an affinity rule and its groups
-    Show {
-        #[arg(value_name = "RULE")]
-        rule: String,
-    },
+    Show { rule: String },
     /// Create an affinity rule; it has no effect until it is enabled
     Create {
-        #[arg(value_name = "RULE")]
         rule: String,
         /// How to place the groups of the rule
         #[arg(long = "type", value_enum, value_name = "TYPE")]
@@ -31,13 +27,9 @@ pub(crate) enum AffinityCommand {
         enabled: bool,
     },
     /// Delete an affinity rule; its groups are not affected
-    Delete {
-        #[arg(value_name = "RULE")]
-        rule: String,
-    },
+    Delete { rule: String },
     /// Add groups to an affinity rule
     Add {
-        #[arg(value_name = "RULE")]
         rule: String,
         /// Names or IDs
         #[arg(required = true, value_name = "GROUP")]
@@ -45,7 +37,6 @@ pub(crate) enum AffinityCommand {
     },
     /// Remove a group from an affinity rule
     Remove {
-        #[arg(value_name = "RULE")]
         rule: String,
         /// Name or ID
         group: String,
@@ -53,7 +44,6 @@ pub(crate) enum AffinityCommand {
     /// Set properties of an affinity rule; Enabled=1 enables it
     #[command(after_long_help = property_help::common(ObjectKind::AffinityRule))]
     Set {
-        #[arg(value_name = "RULE")]
         rule: String,
         #[command(flatten)]
         #[serde(flatten)]
@@ -61,7 +51,6 @@ pub(crate) enum AffinityCommand {
     },
     /// List the properties of an affinity rule with their values
     Properties {
-        #[arg(value_name = "RULE")]
         rule: String,
         #[command(flatten)]
         #[serde(flatten)]
