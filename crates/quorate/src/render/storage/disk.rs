@@ -8,14 +8,15 @@ pub(crate) fn disk_list(page: &Page, disks: &[DiskView]) -> String {
     if disks.is_empty() {
         return "No node sees a disk.".to_owned();
     }
-    let file_systems = |disk: &DiskView| Vec::from_iter(disk.file_systems.iter().map(file_system)).join(", ");
+    let file_systems = |disk: &DiskView| match disk.file_systems.as_slice() {
+        [] => Cell::new("-"),
+        all => Cell::new(Vec::from_iter(all.iter().map(file_system)).join(", ")),
+    };
     let path = |path: &DiskPathView| format!("{} {}", path.node, path.device);
     Table::of(disks)
         .name("DISK", |disk| Cell::new(or_dash(disk.id.as_deref())))
         .fixed("SIZE", |disk| Cell::new(size(disk.size_bytes)))
-        .name("FILE SYSTEMS", |disk| {
-            Cell::new(or_dash(Some(file_systems(disk).as_str()).filter(|all| !all.is_empty())))
-        })
+        .name("FILE SYSTEMS", file_systems)
         .name("SEEN AS", |disk| Cell::new(Vec::from_iter(disk.paths.iter().map(path)).join(", ")))
         .name("RESERVED BY", |disk| Cell::new(or_dash(disk.reserved_by.as_deref())))
         .cause("STATUS", status)

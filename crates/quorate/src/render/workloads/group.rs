@@ -20,35 +20,21 @@ pub(crate) fn group_page(page: &Page, detail: &GroupDetailView) -> String {
         ("State", Cell::state(&group.state)),
         ("Owner", Cell::new(or_dash(group.owner.as_deref().filter(|_| detail.copies.is_none())))),
     ];
-    if let Some(status) = status_flags::of_group(group.status_information) {
-        list.push(("Condition", Cell::new(status)));
-    }
-    if let Some(node) = &group.drained_from {
-        list.push(("Drained from", Cell::new(node)));
-    }
-    if let Some(url) = &group.url {
-        list.push(("Url", Cell::new(url)));
-    }
-    if let Some(waiting) = &group.waiting {
-        list.push(("Waiting because", Cell::new(waiting)));
-    }
     let set = group.depends_on_set.iter().map(|set| format!("group set {set}"));
     let after: Vec<String> = group.depends_on.iter().cloned().chain(set).collect();
-    if !after.is_empty() {
-        list.push(("Starts after", Cell::new(names(&after))));
-    }
-    if let Some(set) = &group.group_set {
-        list.push(("Group set", Cell::new(set)));
-    }
-    if !detail.forbidden_nodes.is_empty() {
-        list.push(("Forbidden nodes", Cell::new(names(&detail.forbidden_nodes))));
-    }
-    if !detail.node_checks.is_empty() {
-        list.push(("Node checks", Cell::new(names(&detail.node_checks))));
-    }
-    if let Some(failback) = &group.failback {
-        list.push(("Failback", Cell::new(failback)));
-    }
+    let if_any = |all: &[String]| (!all.is_empty()).then(|| names(all));
+    let optional = [
+        ("Condition", status_flags::of_group(group.status_information)),
+        ("Drained from", group.drained_from.clone()),
+        ("Url", group.url.clone()),
+        ("Waiting because", group.waiting.clone()),
+        ("Starts after", if_any(&after)),
+        ("Group set", group.group_set.clone()),
+        ("Forbidden nodes", if_any(&detail.forbidden_nodes)),
+        ("Node checks", if_any(&detail.node_checks)),
+        ("Failback", group.failback.clone()),
+    ];
+    list.extend(optional.into_iter().filter_map(|(label, text)| Some((label, Cell::new(text?)))));
     list.extend([
         ("Reason", Cell::new(or_dash(group.reason.as_deref()))),
         ("Epoch", Cell::number(group.epoch)),
