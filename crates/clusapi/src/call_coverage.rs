@@ -1,9 +1,10 @@
 //! Records which exported functions were called and with what results, so that tests can check that every function is
 //! covered. Also provides generated calls with minimal arguments.
 
+use crate::ffi::mutex::lock;
 use std::cell::Cell;
 use std::collections::{BTreeMap, BTreeSet};
-use std::sync::{Mutex, PoisonError};
+use std::sync::Mutex;
 
 thread_local! {
     static FAILURE: Cell<u32> = const { Cell::new(0) };
@@ -13,7 +14,7 @@ static CALLS: Mutex<BTreeMap<&str, BTreeSet<u32>>> = Mutex::new(BTreeMap::new())
 
 /// Returns the result codes seen for each function; 0 is success.
 pub fn calls() -> BTreeMap<&'static str, BTreeSet<u32>> {
-    CALLS.lock().unwrap_or_else(PoisonError::into_inner).clone()
+    lock(&CALLS).clone()
 }
 
 /// Runs an exported function and records its result. Calls may nest through the program's callbacks.
@@ -21,7 +22,7 @@ pub(crate) fn record_call<T>(name: &'static str, function: impl FnOnce() -> T) -
     let outer = FAILURE.replace(0);
     let result = function();
     let code = FAILURE.replace(outer);
-    CALLS.lock().unwrap_or_else(PoisonError::into_inner).entry(name).or_default().insert(code);
+    lock(&CALLS).entry(name).or_default().insert(code);
     result
 }
 

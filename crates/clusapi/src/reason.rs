@@ -1,12 +1,13 @@
 //! The reason recorded with a change: passed by the caller, or obtained from the process's reason handler.
 
 use crate::ffi::marshal;
+use crate::ffi::mutex::lock;
 use crate::session::{Cluster, ScopedHandle};
 use crate::sys::*;
 use model::Reason;
 use model::request::REASON_CHARS_MAX;
 use std::cell::RefCell;
-use std::sync::{Mutex, PoisonError};
+use std::sync::Mutex;
 
 /// Size of the handler's buffer, including the NUL.
 const CAPACITY: u32 = REASON_CHARS_MAX as u32 + 1;
@@ -38,7 +39,7 @@ exported! {
     /// removes it. The handler's `lpSize` is in characters: the capacity including the NUL on entry, the length
     /// excluding it on return.
     fn ClusapiSetReasonHandler(lphandler: *const CLUSAPI_REASON_HANDLER) -> pointer *mut CLUSAPI_REASON_HANDLER {
-        let mut installed = HANDLER.lock().unwrap_or_else(PoisonError::into_inner);
+        let mut installed = lock(&HANDLER);
         Ok(std::mem::replace(&mut installed.0, lphandler.cast_mut()))
     }
 }
@@ -70,7 +71,7 @@ pub fn for_change(cluster: &Cluster) -> String {
 
 /// Calls the handler, if any, with a temporary cluster handle.
 fn call_handler(cluster: &Cluster) -> Option<String> {
-    let installed = HANDLER.lock().unwrap_or_else(PoisonError::into_inner).0;
+    let installed = lock(&HANDLER).0;
     // SAFETY: the struct lives as long as it is installed.
     let handler = unsafe { installed.as_ref() }?;
     let (parameter, function) = (handler.lpParameter, handler.pfnHandler?);

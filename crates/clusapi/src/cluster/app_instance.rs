@@ -4,13 +4,14 @@
 
 use crate::boundary::{Fail, Win32Result};
 use crate::ffi::marshal;
+use crate::ffi::mutex::lock;
 use crate::session::Cluster;
 use crate::session::access::Access;
 use crate::sys::*;
 use client::BatchStep;
 use model::{Guid, Refusal, Value, Win32Code};
 use std::collections::BTreeMap;
-use std::sync::{Mutex, PoisonError};
+use std::sync::Mutex;
 
 /// Registry key with one value per instance, named by its GUID. Each is 16 bytes, big-endian: the high half, then the
 /// low half.
@@ -44,7 +45,7 @@ exported! {
     ) -> code u32 {
         check_process(processhandle)?;
         let instance = read_guid(appinstanceid)?;
-        let mut own = registrations();
+        let mut own = lock(&REGISTRATIONS);
         match own.instance {
             Some((other, _)) if other != instance => Err(Fail(Win32Code::ERROR_OBJECT_ALREADY_EXISTS)),
             _ => {
@@ -66,7 +67,7 @@ exported! {
         let cluster = Cluster::connect(None, Access::All)?;
         let raised = cluster.query(async |client| raise_version(&client, &instance.to_string(), version).await)?;
         if raised {
-            registrations().versions.insert(instance, version);
+            lock(&REGISTRATIONS).versions.insert(instance, version);
             Ok(())
         } else {
             Err(Fail(Win32Code::ERROR_REVISION_MISMATCH))
@@ -88,7 +89,7 @@ exported! {
         let cluster = Cluster::connect(None, Access::Read)?;
         let known = cluster.query(async |client| stored_version(&client, &instance.to_string()).await)?;
         let known = known.ok_or(Fail(Win32Code::ERROR_FILE_NOT_FOUND))?;
-        let current = registrations().versions.get(&instance).is_none_or(|mine| *mine == known);
+        let current = lock(&REGISTRATIONS).versions.get(&instance).is_none_or(|mine| *mine == known);
         marshal::put_required(instanceversionhigh, (known >> 64) as u64)?;
         marshal::put_required(instanceversionlow, known as u64)?;
         marshal::put_required(versionstatus, if current { STATUS_SUCCESS } else { STATUS_REVISION_MISMATCH })
@@ -109,15 +110,10 @@ exported! {
         if (mask | flags) & !COORDINATOR_ONLY != 0 {
             return Err(Fail(Win32Code::ERROR_INVALID_PARAMETER));
         }
-        let mut own = registrations();
+        let mut own = lock(&REGISTRATIONS);
         own.csv_flags = own.csv_flags & !mask | flags & mask;
         Ok(())
     }
-}
-
-/// Locks the registrations. Poisoning is ignored, because each update is a single assignment.
-fn registrations() -> std::sync::MutexGuard<'static, Registrations> {
-    REGISTRATIONS.lock().unwrap_or_else(PoisonError::into_inner)
 }
 
 fn check_process(process: HANDLE) -> Win32Result<()> {

@@ -4,24 +4,21 @@
 
 use super::call::{Buffers, Target};
 use crate::boundary::{Fail, Win32Result};
+use crate::ffi::mutex::lock;
 use client::{ControlResourceRequest, Object, Reply};
 use model::Win32Code;
 use std::collections::BTreeSet;
-use std::sync::{Mutex, MutexGuard, PoisonError};
+use std::sync::Mutex;
 
 /// Cached ids of resources that are not implemented by a library. It never goes stale: a resource keeps its type, and
 /// ids are not reused.
 static BUILT_IN: Mutex<BTreeSet<String>> = Mutex::new(BTreeSet::new());
 
-fn built_in() -> MutexGuard<'static, BTreeSet<String>> {
-    BUILT_IN.lock().unwrap_or_else(PoisonError::into_inner)
-}
-
 /// Builds the request for the target, or `None` if the target is known not to be a library.
 fn request(target: &Target<'_>, host: Option<&str>) -> Option<ControlResourceRequest> {
     let mut request = ControlResourceRequest::default();
     match target.object {
-        Object::Resource(id) if !built_in().contains(id) => request.resource = id.to_owned(),
+        Object::Resource(id) if !lock(&BUILT_IN).contains(id) => request.resource = id.to_owned(),
         Object::ResourceType(name) if resource_schema::implementation(name).is_none() => {
             request.resource_type = name.to_owned();
             request.node = host.unwrap_or_default().to_owned();
@@ -53,7 +50,7 @@ pub fn forward(
         Err(_) => return Ok(None),
     };
     if reply.built_in && !request.resource.is_empty() {
-        built_in().insert(request.resource);
+        lock(&BUILT_IN).insert(request.resource);
     }
     match Win32Code(reply.code) {
         Win32Code::ERROR_INVALID_FUNCTION => Ok(None),

@@ -4,5 +4,6 @@
 pub mod file_time;
 pub mod handle;
 pub mod marshal;
+pub mod mutex;
 pub mod per_process;
 pub mod runtime;

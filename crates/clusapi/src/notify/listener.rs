@@ -3,12 +3,13 @@
 
 use super::port::{Port, connection_lost, reconnected};
 use crate::boundary::Win32Result;
+use crate::ffi::mutex::lock;
 use crate::ffi::per_process::PerProcess;
 use crate::ffi::runtime;
 use crate::session::Cluster;
 use client::{Client, Notification, Watch};
 use std::collections::HashMap;
-use std::sync::{Arc, Condvar, Mutex, MutexGuard, PoisonError, Weak};
+use std::sync::{Arc, Condvar, Mutex, PoisonError, Weak};
 use std::time::{Duration, Instant};
 
 /// Delay between attempts to reconnect.
@@ -78,11 +79,6 @@ impl Subscriber {
             buffered.iter().for_each(|notification| self.deliver(connection, notification));
         }
     }
-}
-
-/// Locks the mutex. Poisoning is ignored, because a panic cannot leave an update half done.
-fn lock<T>(mutex: &Mutex<T>) -> MutexGuard<'_, T> {
-    mutex.lock().unwrap_or_else(PoisonError::into_inner)
 }
 
 /// Subscribes the port to the cluster's notifications from now on. Does nothing if it is already subscribed on this

@@ -5,13 +5,14 @@ use super::flags::{cluster, handle_close, resource, v1};
 use super::listener::catch_up;
 use crate::boundary::{Fail, Win32Result};
 use crate::ffi::handle;
+use crate::ffi::mutex::lock;
 use crate::ffi::per_process::PerProcess;
 use client::{Notification, object_type};
 use model::{ResourceState, Win32Code};
 use rustix::event::{EventfdFlags, eventfd};
 use std::collections::{BTreeSet, HashSet, VecDeque};
 use std::os::fd::{AsFd, BorrowedFd, OwnedFd};
-use std::sync::{Arc, Condvar, Mutex, MutexGuard, PoisonError, Weak};
+use std::sync::{Arc, Condvar, Mutex, PoisonError, Weak};
 use std::time::{Duration, Instant};
 
 /// No time limit.
@@ -169,14 +170,10 @@ impl Port {
         let signal = eventfd(0, EventfdFlags::CLOEXEC | EventfdFlags::NONBLOCK);
         let signal = signal.map_err(|_| Fail(Win32Code::ERROR_NOT_ENOUGH_MEMORY))?;
         let port = Arc::new(Port { is_v2, state: Mutex::default(), not_empty: Condvar::new(), signal });
-        let mut ports = PORTS.get().lock().unwrap_or_else(PoisonError::into_inner);
+        let mut ports = lock(PORTS.get());
         ports.retain(|port| port.strong_count() > 0);
         ports.push(Arc::downgrade(&port));
         Ok(port)
-    }
-
-    fn state(&self) -> MutexGuard<'_, State> {
-        self.state.lock().unwrap_or_else(PoisonError::into_inner)
     }
 
     pub fn signal(&self) -> BorrowedFd<'_> {
@@ -185,7 +182,7 @@ impl Port {
 
     /// Returns the port's event handle, the same one on every call while it is open.
     pub fn signal_handle(self: &Arc<Port>) -> isize {
-        let mut state = self.state();
+        let mut state = lock(&self.state);
         let open = state.signal_handle.filter(|handle| handle::get::<PortSignal>(*handle).is_ok());
         let handle = open.unwrap_or_else(|| handle::insert(PortSignal(Arc::clone(self))));
         state.signal_handle = Some(handle);
@@ -193,25 +190,25 @@ impl Port {
     }
 
     pub fn register(&self, connection: usize, registration: Registration) {
-        self.state().registrations.push((connection, registration));
+        lock(&self.state).registrations.push((connection, registration));
     }
 
     /// Marks a connection as subscribed. Returns false if it already was.
     pub fn start_listening(&self, connection: usize) -> bool {
-        self.state().listening.insert(connection)
+        lock(&self.state).listening.insert(connection)
     }
 
     pub fn stop_listening(&self, connection: usize) {
-        self.state().listening.remove(&connection);
+        lock(&self.state).listening.remove(&connection);
     }
 
     pub fn is_closed(&self) -> bool {
-        self.state().closed
+        lock(&self.state).closed
     }
 
     pub fn close(&self) {
         let signal = {
-            let mut state = self.state();
+            let mut state = lock(&self.state);
             state.closed = true;
             state.queue.clear();
             state.registrations.clear();
@@ -225,7 +222,7 @@ impl Port {
 
     /// Queues a notification from the service for each matching registration.
     pub fn deliver(&self, connection: usize, notification: &Notification) {
-        let mut state = self.state();
+        let mut state = lock(&self.state);
         let mut events = Vec::new();
         let matching = state.registrations.iter().filter(|(id, _)| *id == connection);
         for (_, registration) in matching {
@@ -261,7 +258,7 @@ impl Port {
 
     /// Queues a connection event that the library generates, given by its V1 and V2 flags.
     pub fn announce(&self, connection: usize, v1_flags: u32, v2_flags: u64) {
-        let mut state = self.state();
+        let mut state = lock(&self.state);
         let matching = state.registrations.iter().filter(|(id, _)| *id == connection);
         let events = matching.filter_map(|(_, registration)| {
             let flags = match registration.filter {
@@ -277,14 +274,14 @@ impl Port {
 
     /// Returns the connections whose registrations ask to be notified when this handle is closed.
     fn connections_watching_close(&self, handle: isize) -> Vec<usize> {
-        let state = self.state();
+        let state = lock(&self.state);
         let matching = state.registrations.iter().filter(|(_, registration)| registration.handle == handle);
         matching.filter(|(_, registration)| registration.close_flag() != 0).map(|(connection, _)| *connection).collect()
     }
 
     /// Queues the close events for a handle and removes the registrations bound to its object.
     fn closed(&self, handle: isize) {
-        let mut state = self.state();
+        let mut state = lock(&self.state);
         let matching = state.registrations.iter().filter(|(_, registration)| registration.handle == handle);
         let events = matching.filter_map(|(_, registration)| {
             let flags = registration.close_flag();
@@ -310,7 +307,7 @@ impl Port {
     /// Waits for the next event and passes it to `consume`. If that fails, the event stays queued.
     pub fn next(&self, timeout_ms: u32, consume: impl FnOnce(&Event) -> Win32Result<()>) -> Win32Result<()> {
         let deadline = (timeout_ms != INFINITE).then(|| Instant::now() + Duration::from_millis(timeout_ms.into()));
-        let mut state = self.state();
+        let mut state = lock(&self.state);
         loop {
             if state.closed {
                 return Err(Fail(Win32Code::ERROR_INVALID_HANDLE));
@@ -354,10 +351,7 @@ pub fn reconnected(port: &Port, connection: usize) {
 
 /// Notifies all ports that a handle was closed, after the notifications for earlier changes.
 pub fn handle_closed(handle: isize) {
-    let ports: Vec<Arc<Port>> = {
-        let ports = PORTS.get().lock().unwrap_or_else(PoisonError::into_inner);
-        ports.iter().filter_map(Weak::upgrade).collect()
-    };
+    let ports: Vec<Arc<Port>> = lock(PORTS.get()).iter().filter_map(Weak::upgrade).collect();
     let connections: BTreeSet<usize> = ports.iter().flat_map(|port| port.connections_watching_close(handle)).collect();
     connections.into_iter().for_each(catch_up);
     ports.iter().for_each(|port| port.closed(handle));

@@ -2,6 +2,7 @@
 
 use super::secrets;
 use crate::boundary::{Fail, Win32Result};
+use crate::ffi::mutex::lock;
 use crate::ffi::{handle, marshal};
 use crate::registry::key::{self, OpenKey};
 use crate::registry::value::{decode, encode, read_data};
@@ -9,7 +10,7 @@ use crate::session::close;
 use crate::sys::*;
 use client::{BatchStep, ReadResult};
 use model::Win32Code;
-use std::sync::{Arc, Mutex, PoisonError};
+use std::sync::{Arc, Mutex};
 
 /// The only write flag, which asks to wait for all nodes. It has no effect: a change is always on the disks of a quorum
 /// when the call returns.
@@ -66,7 +67,7 @@ exported! {
     ) -> long i32 {
         let batch = handle::get::<Batch>(hregbatch)?;
         let step = parse_step(dwcommand, marshal::read_opt_str(wzname)?, dwoptions, read_data(lpdata.cast(), cbdata)?)?;
-        batch.steps.lock().unwrap_or_else(PoisonError::into_inner).push(step);
+        lock(&batch.steps).push(step);
         Ok(())
     }
 
@@ -99,7 +100,7 @@ exported! {
             return Err(Fail(Win32Code::ERROR_INVALID_PARAMETER));
         }
         let name = marshal::read_opt_str(wzvaluename)?.unwrap_or_default();
-        batch.steps.lock().unwrap_or_else(PoisonError::into_inner).push((subkey, name));
+        lock(&batch.steps).push((subkey, name));
         Ok(())
     }
 
@@ -126,7 +127,7 @@ exported! {
         if pbatchcommand.is_null() {
             return Err(Fail(Win32Code::ERROR_INVALID_PARAMETER));
         }
-        let mut next = reply.next.lock().unwrap_or_else(PoisonError::into_inner);
+        let mut next = lock(&reply.next);
         let record = reply.records.get(*next).ok_or(Fail(Win32Code::ERROR_NO_MORE_ITEMS))?;
         *next += 1;
         pbatchcommand.write(CLUSTER_READ_BATCH_COMMAND {
@@ -184,7 +185,7 @@ unsafe fn commit(batch: HREGBATCH, should_commit: bool, failed: *mut i32) -> Win
     let batch = handle::remove::<Batch>(batch)?;
     // SAFETY: the caller guarantees that its pointers are valid.
     unsafe { marshal::put(failed, -1) };
-    let mut steps = std::mem::take(&mut *batch.steps.lock().unwrap_or_else(PoisonError::into_inner));
+    let mut steps = std::mem::take(&mut *lock(&batch.steps));
     if !should_commit || steps.is_empty() {
         return Ok(());
     }
@@ -210,7 +211,7 @@ unsafe fn read_all(batch: HREGREADBATCH, flags: u32, reply: *mut HREGREADBATCHRE
     if flags & !READ_FLAGS != 0 {
         return Err(Fail(Win32Code::ERROR_INVALID_PARAMETER));
     }
-    let steps = std::mem::take(&mut *batch.steps.lock().unwrap_or_else(PoisonError::into_inner));
+    let steps = std::mem::take(&mut *lock(&batch.steps));
     let key = &batch.key;
     let mut results = key.cluster.query(async |client| client.read_batch(&key.path, &steps).await)?;
     for ((_, name), result) in steps.iter().zip(&mut results) {

@@ -1,6 +1,7 @@
 //! Batch notification ports: queues of the batches committed at or below a key.
 
 use crate::boundary::{Fail, Win32Result};
+use crate::ffi::mutex::lock;
 use crate::ffi::{handle, marshal, runtime};
 use crate::registry::key;
 use crate::registry::value::encode;
@@ -9,7 +10,7 @@ use crate::sys::*;
 use client::{BatchRecord, BatchWatch, Client};
 use model::{Value, Win32Code};
 use std::collections::VecDeque;
-use std::sync::{Arc, Condvar, Mutex, MutexGuard, PoisonError, Weak};
+use std::sync::{Arc, Condvar, Mutex, PoisonError, Weak};
 use std::time::Duration;
 
 /// Delay between attempts to reconnect.
@@ -84,7 +85,7 @@ exported! {
         if pbatchcommand.is_null() {
             return Err(Fail(Win32Code::ERROR_INVALID_PARAMETER));
         }
-        let mut next = batch.next.lock().unwrap_or_else(PoisonError::into_inner);
+        let mut next = lock(&batch.next);
         let record = batch.commands.get(*next).ok_or(Fail(Win32Code::ERROR_NO_MORE_ITEMS))?;
         *next += 1;
         pbatchcommand.write(CLUSTER_BATCH_COMMAND {
@@ -109,24 +110,20 @@ exported! {
 }
 
 impl Port {
-    fn state(&self) -> MutexGuard<'_, State> {
-        self.state.lock().unwrap_or_else(PoisonError::into_inner)
-    }
-
     fn push(&self, item: Win32Result<Vec<BatchRecord>>) {
-        self.state().queue.push_back(item);
+        lock(&self.state).queue.push_back(item);
         self.changed.notify_one();
     }
 
     fn close(&self) {
-        let mut state = self.state();
+        let mut state = lock(&self.state);
         state.closed = true;
         state.queue.clear();
         self.changed.notify_all();
     }
 
     fn next(&self) -> Win32Result<Vec<BatchRecord>> {
-        let mut state = self.state();
+        let mut state = lock(&self.state);
         loop {
             if state.closed {
                 return Err(Fail(Win32Code::ERROR_NO_MORE_ITEMS));
@@ -141,7 +138,7 @@ impl Port {
 
 /// Forwards committed batches to the port until it is closed, reconnecting as needed.
 async fn forward_batches(port: Weak<Port>, client: Client, mut watch: BatchWatch, path: String) {
-    let open = || port.upgrade().filter(|port| !port.state().closed);
+    let open = || port.upgrade().filter(|port| !lock(&port.state).closed);
     loop {
         let received = tokio::time::timeout(POLL_INTERVAL, watch.next()).await;
         let Some(port) = open() else { return };

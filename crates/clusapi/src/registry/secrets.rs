@@ -4,6 +4,7 @@
 //! back, so a write keeps the reference if the value is still the secret. Other programs see and store references.
 
 use crate::boundary::{Fail, Win32Result};
+use crate::ffi::mutex::lock;
 use crate::registry::key::{self, OpenKey};
 use crate::sys::{BOOL, HKEY};
 use client::BatchStep;
@@ -12,7 +13,7 @@ use model::hive::below;
 use model::{Value, Win32Code, secret};
 use std::cell::Cell;
 use std::collections::{BTreeMap, BTreeSet};
-use std::sync::{Mutex, MutexGuard, PoisonError};
+use std::sync::Mutex;
 
 struct Revealed {
     /// The keys of the resources that this process has opened.
@@ -25,16 +26,13 @@ thread_local! {
     static IS_HIDING: Cell<bool> = const { Cell::new(false) };
 }
 
-fn revealed() -> MutexGuard<'static, Revealed> {
-    static REVEALED: Mutex<Revealed> = Mutex::new(Revealed { keys: BTreeSet::new(), references: BTreeMap::new() });
-    REVEALED.lock().unwrap_or_else(PoisonError::into_inner)
-}
+static REVEALED: Mutex<Revealed> = Mutex::new(Revealed { keys: BTreeSet::new(), references: BTreeMap::new() });
 
 /// Called by the library's host with the key of each resource. This grants nothing: the service decrypts only for callers
 /// with full access.
 #[unsafe(no_mangle)]
 pub unsafe extern "system" fn quorate_RevealSecrets(resource: HKEY) {
-    revealed().keys.extend(key::get(resource).map(|key| key.path.clone()));
+    lock(&REVEALED).keys.extend(key::get(resource).map(|key| key.path.clone()));
 }
 
 /// Called by the library's host around a call in which the library lists its properties for another program.
@@ -44,7 +42,7 @@ pub unsafe extern "system" fn quorate_HideSecrets(is_hiding: BOOL) {
 }
 
 fn own_resource(key: &OpenKey) -> Option<String> {
-    revealed().keys.iter().find(|resource| below(&key.path, resource).is_some()).cloned()
+    lock(&REVEALED).keys.iter().find(|resource| below(&key.path, resource).is_some()).cloned()
 }
 
 /// Replaces the references in a value that was read through `key`.
@@ -57,7 +55,7 @@ pub fn reveal(key: &OpenKey, name: &str, value: &mut Value) -> Win32Result<()> {
                 Err(Fail(Win32Code::ERROR_FILE_NOT_FOUND)) => Ok(secret::reference(name)),
                 result => result,
             })?;
-        revealed().references.insert((resource, fold(name), plain.clone()), std::mem::replace(text, plain));
+        lock(&REVEALED).references.insert((resource, fold(name), plain.clone()), std::mem::replace(text, plain));
     }
     Ok(())
 }
@@ -66,7 +64,7 @@ pub fn reveal(key: &OpenKey, name: &str, value: &mut Value) -> Win32Result<()> {
 pub fn conceal(key: &OpenKey, name: &str, value: &mut Value) {
     let Some(resource) = own_resource(key) else { return };
     for text in value.texts_mut() {
-        if let Some(stored) = revealed().references.get(&(resource.clone(), fold(name), text.clone())) {
+        if let Some(stored) = lock(&REVEALED).references.get(&(resource.clone(), fold(name), text.clone())) {
             text.clone_from(stored);
         }
     }

@@ -5,13 +5,14 @@
 
 use crate::boundary::{Fail, Win32Result};
 use crate::ffi::handle;
+use crate::ffi::mutex::lock;
 use crate::sys::*;
 use crate::win32::thread::{Routine, Thread, WorkerRoutine};
 use crate::win32::wait::timeout;
 use core::ffi::c_void;
 use model::Win32Code;
 use std::sync::atomic::{AtomicI32, AtomicPtr, Ordering};
-use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
+use std::sync::{Arc, Mutex};
 use std::time::Instant;
 
 type DeclaredRoutine = unsafe extern "system" fn(*mut CLUS_WORKER, *mut c_void) -> u32;
@@ -69,11 +70,6 @@ exported! {
         let blocks = workers.iter().map(|worker| WorkerBlock::new(*worker)).collect::<Win32Result<Vec<_>>>()?;
         wait_for(&blocks, timeoutinmilliseconds, waitonly == 0)
     }
-}
-
-/// Locks the mutex. Poisoning is ignored, because a panic cannot leave an update half done.
-fn lock<T>(mutex: &Mutex<T>) -> MutexGuard<'_, T> {
-    mutex.lock().unwrap_or_else(PoisonError::into_inner)
 }
 
 /// Held while a CLUS_WORKER is inspected or changed, never during a wait.

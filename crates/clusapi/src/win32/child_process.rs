@@ -4,6 +4,7 @@
 use crate::boundary::{Fail, Win32Result};
 use crate::ffi::handle;
 use crate::ffi::marshal;
+use crate::ffi::mutex::lock;
 use crate::sys::*;
 use model::Win32Code;
 use rustix::event::{PollFd, PollFlags, Timespec, poll};
@@ -14,7 +15,7 @@ use rustix::process::{
 };
 use std::os::fd::{AsFd, BorrowedFd, OwnedFd};
 use std::sync::atomic::{AtomicBool, Ordering};
-use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
+use std::sync::{Arc, Mutex};
 
 const STILL_ACTIVE: u32 = 259;
 /// The pseudo handle that GetCurrentProcess returns.
@@ -78,11 +79,6 @@ struct ExitState {
 /// Children that were still running when their last handle was closed. They must be reaped later, or they remain as
 /// zombies.
 static UNREAPED: Mutex<Vec<OwnedFd>> = Mutex::new(Vec::new());
-
-/// Locks the mutex. Poisoning is ignored, because a panic cannot leave an update half done.
-fn lock<T>(mutex: &Mutex<T>) -> MutexGuard<'_, T> {
-    mutex.lock().unwrap_or_else(PoisonError::into_inner)
-}
 
 pub fn get(process: HANDLE) -> Win32Result<Arc<Child>> {
     handle::get(process.addr().cast_signed())

@@ -3,12 +3,13 @@
 
 use crate::boundary::{Fail, Win32Result};
 use crate::ffi::handle;
+use crate::ffi::mutex::lock;
 use crate::sys::*;
 use crate::win32::child_process::{self, Child};
 use core::ffi::c_void;
 use model::Win32Code;
 use std::sync::atomic::{AtomicBool, Ordering};
-use std::sync::{Arc, Mutex, PoisonError};
+use std::sync::{Arc, Mutex};
 
 /// JobObjectBasicLimitInformation and JobObjectExtendedLimitInformation, which starts with the basic struct.
 const LIMIT_CLASSES: [i32; 2] = [2, 9];
@@ -30,7 +31,7 @@ exported! {
     fn quorate_AssignProcessToJobObject(job: HANDLE, process: HANDLE) -> boolean BOOL {
         let (job, child) = (get(job)?, child_process::get(process)?);
         child.lead_group();
-        job.members().push(child);
+        lock(&job.members).push(child);
         Ok(true)
     }
 
@@ -68,13 +69,8 @@ fn get(job: HANDLE) -> Win32Result<Arc<Job>> {
 }
 
 impl Job {
-    /// Locks the mutex. Poisoning is ignored, because a panic cannot leave an update half done.
-    fn members(&self) -> std::sync::MutexGuard<'_, Vec<Arc<Child>>> {
-        self.members.lock().unwrap_or_else(PoisonError::into_inner)
-    }
-
     fn kill(&self, code: u32) {
-        self.members().iter().for_each(|child| child.kill_all(code));
+        lock(&self.members).iter().for_each(|child| child.kill_all(code));
     }
 }
 

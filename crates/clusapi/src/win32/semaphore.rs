@@ -1,12 +1,13 @@
 //! Win32 semaphores, implemented on eventfd.
 
 use crate::boundary::{Fail, Win32Result};
+use crate::ffi::mutex::lock;
 use crate::ffi::{handle, marshal};
 use crate::sys::*;
 use model::Win32Code;
 use rustix::event::{EventfdFlags, eventfd};
 use std::os::fd::{AsFd, BorrowedFd, OwnedFd};
-use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
+use std::sync::{Arc, Mutex};
 
 const INVALID: Fail = Fail(Win32Code::ERROR_INVALID_PARAMETER);
 
@@ -49,18 +50,13 @@ impl Semaphore {
         Ok(Semaphore { fd, max_count, available: Mutex::new(free) })
     }
 
-    /// Locks the mutex. Poisoning is ignored, because a panic cannot leave an update half done.
-    fn available(&self) -> MutexGuard<'_, i32> {
-        self.available.lock().unwrap_or_else(PoisonError::into_inner)
-    }
-
     pub fn fd(&self) -> BorrowedFd<'_> {
         self.fd.as_fd()
     }
 
     /// Decrements the count. Returns false if another waiter was faster.
     pub fn try_acquire(&self) -> bool {
-        let mut free = self.available();
+        let mut free = lock(&self.available);
         let is_taken = rustix::io::read(&self.fd, &mut [0; 8]).is_ok();
         *free -= i32::from(is_taken);
         is_taken
@@ -68,7 +64,7 @@ impl Semaphore {
 
     /// Increases the count and returns the previous one.
     pub fn release(&self, count: i32) -> Win32Result<i32> {
-        let mut free = self.available();
+        let mut free = lock(&self.available);
         let before = *free;
         let count = u32::try_from(count).ok().filter(|count| *count > 0).ok_or(INVALID)?;
         let after = before.checked_add_unsigned(count).filter(|after| *after <= self.max_count);

@@ -1,13 +1,14 @@
 //! Basic Win32 functions (last error, LocalAlloc, time, closing keys and services), with the `quorate_` prefix.
 
 use crate::boundary::{last_error, set_last_error};
+use crate::ffi::mutex::lock;
 use crate::registry::key;
 use crate::sys;
 use core::ffi::{CStr, c_char, c_void};
 use model::Win32Code;
 use std::collections::BTreeMap;
 use std::ffi::CString;
-use std::sync::{Mutex, PoisonError};
+use std::sync::Mutex;
 use std::time::Duration;
 
 const _: sys::GetLastError = quorate_GetLastError;
@@ -35,7 +36,7 @@ pub unsafe extern "system" fn quorate_ErrorName(code: u32) -> *const c_char {
     if name == "ERROR_UNKNOWN" {
         return std::ptr::null();
     }
-    let mut names = NAMES.lock().unwrap_or_else(PoisonError::into_inner);
+    let mut names = lock(&NAMES);
     let text = || -> &'static CStr { CString::new(name).map_or(c"", |name| Box::leak(name.into_boxed_c_str())) };
     names.entry(code).or_insert_with(text).as_ptr()
 }

@@ -2,6 +2,7 @@
 //! pthreads, and no Rust frame has a pending destructor while the program's routine runs.
 
 use crate::boundary::{Fail, Win32Result};
+use crate::ffi::mutex::lock;
 use crate::ffi::{handle, per_process};
 use crate::sys::{BOOL, CLUS_WORKER, HANDLE, SECURITY_ATTRIBUTES};
 use crate::win32::event::PollableFlag;
@@ -11,7 +12,7 @@ use model::Win32Code;
 use std::cell::RefCell;
 use std::mem::MaybeUninit;
 use std::sync::atomic::{AtomicBool, AtomicU32, Ordering};
-use std::sync::{Arc, Condvar, Mutex, MutexGuard, PoisonError};
+use std::sync::{Arc, Condvar, Mutex, PoisonError};
 use std::time::Duration;
 
 const STILL_ACTIVE: u32 = 259;
@@ -120,11 +121,6 @@ impl Drop for ExitGuard {
 pub enum Routine {
     Plain(ThreadRoutine, *mut c_void),
     Worker(WorkerRoutine, *mut CLUS_WORKER, *mut c_void),
-}
-
-/// Locks the mutex. Poisoning is ignored, because a panic cannot leave an update half done.
-fn lock<T>(mutex: &Mutex<T>) -> MutexGuard<'_, T> {
-    mutex.lock().unwrap_or_else(PoisonError::into_inner)
 }
 
 impl Thread {

@@ -4,13 +4,14 @@
 use crate::boundary::{Fail, Win32Result};
 use crate::ffi::handle;
 use crate::ffi::marshal;
+use crate::ffi::mutex::lock;
 use crate::sys::*;
 use crate::win32::event::Event;
 use crate::win32::thread::{Routine, Thread};
 use crate::win32::wait::{Waitable, timeout, wait_for_any};
 use core::ffi::c_void;
 use model::Win32Code;
-use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
+use std::sync::{Arc, Mutex};
 use std::time::{Duration, Instant};
 
 /// Receives the parameter, and whether the timer fired rather than the object being signalled.
@@ -135,11 +136,6 @@ impl Drop for CompletionGuard {
     fn drop(&mut self) {
         self.0.flag.set();
     }
-}
-
-/// Locks the mutex. Poisoning is ignored, because a panic cannot leave an update half done.
-fn lock<T>(mutex: &Mutex<T>) -> MutexGuard<'_, T> {
-    mutex.lock().unwrap_or_else(PoisonError::into_inner)
 }
 
 /// The data moved to the callback thread.
