@@ -51,6 +51,18 @@ impl From<Refusal> for Fail {
 
 pub type Win32Result<T> = Result<T, Fail>;
 
+pub const INVALID: Fail = Fail(Win32Code::ERROR_INVALID_PARAMETER);
+
+/// Fails with ERROR_INVALID_PARAMETER unless the condition holds.
+pub fn check_parameter(is_valid: bool) -> Win32Result<()> {
+    if is_valid { Ok(()) } else { Err(INVALID) }
+}
+
+/// Fails with ERROR_INVALID_PARAMETER for null.
+pub fn check_not_null<T>(pointer: *const T) -> Win32Result<()> {
+    check_parameter(!pointer.is_null())
+}
+
 /// A successful result that maps to a Win32 code.
 pub trait SuccessCode {
     fn code(self) -> u32;

@@ -2,7 +2,7 @@
 //! account is a record in the cluster database that describes what WSFC would create the account for. It contains no
 //! secrets.
 
-use crate::boundary::{Fail, Win32Result};
+use crate::boundary::{Fail, Win32Result, check_not_null, check_parameter};
 use crate::cluster::lifecycle::progress_listener;
 use crate::ffi::{handle, marshal};
 use crate::session::Cluster;
@@ -28,9 +28,7 @@ exported! {
         let (name, steps) = read_config(pconfig)?;
         cluster.access.require_full()?;
         let current_name = cluster.query(async |client| Ok(client.cluster().await?.name))?;
-        if name.is_some_and(|name| !name.is_empty() && !fold::equals(&name, &current_name)) {
-            return Err(Fail(Win32Code::ERROR_INVALID_PARAMETER));
-        }
+        check_parameter(name.is_none_or(|name| name.is_empty() || fold::equals(&name, &current_name)))?;
         let mut listener = progress_listener(pfnprogresscallback, pvcallbackarg);
         let mut course = Course::new(&mut listener);
         course.start(Phase::Initialize, &current_name)?;
@@ -73,9 +71,7 @@ pub fn parse_access_change(account: &str, access: u32, control: u32) -> Win32Res
 
 /// Returns the cluster name in `config` and the registry writes that record it.
 unsafe fn read_config(config: *const CREATE_CLUSTER_NAME_ACCOUNT) -> Win32Result<(Option<String>, Vec<BatchStep>)> {
-    if config.is_null() {
-        return Err(Fail(Win32Code::ERROR_INVALID_PARAMETER));
-    }
+    check_not_null(config)?;
     // SAFETY: the caller guarantees that `config` is valid. Fields are read one by one, because a C boolean may hold
     // any value.
     unsafe {
@@ -86,9 +82,7 @@ unsafe fn read_config(config: *const CREATE_CLUSTER_NAME_ACCOUNT) -> Win32Result
         let point = (*config).managementPointType;
         let known = (CLUSTER_MGMT_POINT_TYPE_NONE..=CLUSTER_MGMT_POINT_TYPE_CNO_ONLY).contains(&point)
             && (CLUSTER_MGMT_POINT_RESTYPE_AUTO..=CLUSTER_MGMT_POINT_RESTYPE_DNN).contains(&name_type);
-        if !known {
-            return Err(Fail(Win32Code::ERROR_INVALID_PARAMETER));
-        }
+        check_parameter(known)?;
         let credentials = [(*config).pszUserName, (*config).pszPassword, (*config).pszDomain];
         if credentials.iter().any(|text| !text.is_null() && **text != 0) {
             return Err(Fail(Win32Code::ERROR_NOT_SUPPORTED));

@@ -2,7 +2,7 @@
 //! Versions are stored in the cluster database. The registration stays in the process, because its consumer, a file
 //! service on shared volumes, does not exist yet.
 
-use crate::boundary::{Fail, Win32Result};
+use crate::boundary::{Fail, Win32Result, check_not_null, check_parameter};
 use crate::ffi::marshal;
 use crate::ffi::mutex::lock;
 use crate::session::Cluster;
@@ -83,9 +83,7 @@ exported! {
         versionstatus: *mut NTSTATUS,
     ) -> code u32 {
         let instance = read_guid(appinstanceid)?;
-        if instanceversionhigh.is_null() || instanceversionlow.is_null() || versionstatus.is_null() {
-            return Err(Fail(Win32Code::ERROR_INVALID_PARAMETER));
-        }
+        check_parameter(!instanceversionhigh.is_null() && !instanceversionlow.is_null() && !versionstatus.is_null())?;
         let cluster = Cluster::connect(None, Access::Read)?;
         let known = cluster.query(async |client| stored_version(&client, &instance.to_string()).await)?;
         let known = known.ok_or(Fail(Win32Code::ERROR_FILE_NOT_FOUND))?;
@@ -107,9 +105,7 @@ exported! {
     /// Sets the process's flags that `mask` selects. An unknown bit yields ERROR_INVALID_PARAMETER.
     fn SetAppInstanceCsvFlags(processhandle: HANDLE, mask: u32, flags: u32) -> code u32 {
         check_process(processhandle)?;
-        if (mask | flags) & !COORDINATOR_ONLY != 0 {
-            return Err(Fail(Win32Code::ERROR_INVALID_PARAMETER));
-        }
+        check_parameter((mask | flags) & !COORDINATOR_ONLY == 0)?;
         let mut own = lock(&REGISTRATIONS);
         own.csv_flags = own.csv_flags & !mask | flags & mask;
         Ok(())
@@ -121,9 +117,7 @@ fn check_process(process: HANDLE) -> Win32Result<()> {
 }
 
 unsafe fn read_guid(guid: *const GUID) -> Win32Result<Guid> {
-    if guid.is_null() {
-        return Err(Fail(Win32Code::ERROR_INVALID_PARAMETER));
-    }
+    check_not_null(guid)?;
     // SAFETY: the caller guarantees that its pointers are valid.
     let guid = unsafe { guid.read() };
     let mut bytes = [0; 16];

@@ -1,12 +1,11 @@
 //! Cloud type of machines, as they report it themselves, and the type of cluster name resource that follows from it.
 
-use crate::boundary::{Fail, Win32Result};
+use crate::boundary::{Win32Result, check_not_null, check_parameter};
 use crate::cluster::lifecycle::read_names;
 use crate::ffi::{handle, marshal, runtime};
 use crate::session::Cluster;
 use crate::sys::*;
 use client::lifecycle::{CloudType, cloud_types};
-use model::Win32Code;
 
 exported! {
     /// Returns the cloud type of the nodes: none 0, Azure 1, mixed 128, unknown -1. A node that does not respond counts
@@ -52,18 +51,14 @@ exported! {
 
 fn cluster_cloud_types<T>(cluster: HCLUSTER, out: *mut T) -> Win32Result<Vec<CloudType>> {
     let cluster = handle::get::<Cluster>(cluster)?;
-    if out.is_null() {
-        return Err(Fail(Win32Code::ERROR_INVALID_PARAMETER));
-    }
+    check_not_null(out)?;
     cluster.query(async |client| client.node_cloud_types().await)
 }
 
 unsafe fn machine_cloud_types<T>(count: u32, list: *const PCWSTR, out: *mut T) -> Win32Result<Vec<CloudType>> {
     // SAFETY: the caller guarantees that its pointers are valid.
     let names = unsafe { read_names(count, list) }?;
-    if out.is_null() || names.iter().any(String::is_empty) {
-        return Err(Fail(Win32Code::ERROR_INVALID_PARAMETER));
-    }
+    check_parameter(!out.is_null() && !names.iter().any(String::is_empty))?;
     Ok(runtime::block_on(cloud_types(&names))?)
 }
 

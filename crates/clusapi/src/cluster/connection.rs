@@ -1,6 +1,6 @@
 //! Opening and closing a cluster, and its name, id and version.
 
-use crate::boundary::{Fail, Win32Result};
+use crate::boundary::{Fail, INVALID, Win32Result, check_not_null};
 use crate::ffi::{handle, marshal};
 use crate::session::access::{Access, DesiredAccess};
 use crate::session::{Cluster, close};
@@ -42,7 +42,7 @@ exported! {
         let wants_version = !lpclusterinfo.is_null();
         let size = if wants_version { (*lpclusterinfo).dwVersionInfoSize } else { 0 };
         if wants_version && ![size_of::<CLUSTERVERSIONINFO>(), size_of::<CLUSTERVERSIONINFO_NT4>()].contains(&(size as usize)) {
-            return Err(Fail(Win32Code::ERROR_INVALID_PARAMETER));
+            return Err(INVALID);
         }
         let view = cluster.query(async |client| { client.cluster().await })?;
         if wants_version {
@@ -83,9 +83,7 @@ exported! {
     /// Returns the cluster's id, which does not change when the cluster is renamed.
     fn ResUtilGetClusterId(hcluster: HCLUSTER, id: *mut GUID) -> code u32 {
         let cluster = handle::get::<Cluster>(hcluster)?;
-        if id.is_null() {
-            return Err(Fail(Win32Code::ERROR_INVALID_PARAMETER));
-        }
+        check_not_null(id)?;
         let instance = cluster.query(async |client| client.cluster().await)?.instance;
         marshal::put_required(id, parse_guid(&instance)?)
     }

@@ -1,6 +1,6 @@
 //! Cluster health faults: records that monitors write and clients read.
 
-use crate::boundary::{Fail, Win32Result};
+use crate::boundary::{Fail, INVALID, Win32Result, check_parameter};
 use crate::ffi::marshal::LocalMem;
 use crate::ffi::{handle, marshal};
 use crate::session::Cluster;
@@ -21,14 +21,14 @@ exported! {
 
     /// Frees a fault's strings, which must come from this library or LocalAlloc, and zeroes the fault.
     fn FreeClusterHealthFault(clusterhealthfault: *mut CLUSTER_HEALTH_FAULT) -> code u32 {
-        let fault = clusterhealthfault.as_mut().ok_or(Fail(Win32Code::ERROR_INVALID_PARAMETER))?;
+        let fault = clusterhealthfault.as_mut().ok_or(INVALID)?;
         free(std::mem::take(fault));
         Ok(())
     }
 
     /// Frees an array with all its faults, and zeroes it.
     fn FreeClusterHealthFaultArray(clusterhealthfaultarray: *mut CLUSTER_HEALTH_FAULT_ARRAY) -> code u32 {
-        let array = clusterhealthfaultarray.as_mut().ok_or(Fail(Win32Code::ERROR_INVALID_PARAMETER))?;
+        let array = clusterhealthfaultarray.as_mut().ok_or(INVALID)?;
         let array = std::mem::take(array);
         if !array.faults.is_null() {
             for index in 0..array.numFaults as usize {
@@ -42,7 +42,7 @@ exported! {
     /// Adds a fault, or replaces the one with the same id. The last argument is undocumented and ignored.
     fn ClusAddClusterHealthFault(hcluster: HCLUSTER, failure: *const CLUSTER_HEALTH_FAULT, _param2: u32) -> code u32 {
         let cluster = handle::get::<Cluster>(hcluster)?;
-        let fault = failure.as_ref().ok_or(Fail(Win32Code::ERROR_INVALID_PARAMETER))?;
+        let fault = failure.as_ref().ok_or(INVALID)?;
         let fault = HealthFault {
             id: marshal::read_str(fault.Id)?,
             error_type: fault.ErrorType,
@@ -87,9 +87,7 @@ exported! {
     fn ClusRemoveClusterHealthFault(hcluster: HCLUSTER, id: PCWSTR, _flags: u32) -> code u32 {
         let cluster = handle::get::<Cluster>(hcluster)?;
         let id = marshal::read_str(id)?;
-        if id.is_empty() {
-            return Err(Fail(Win32Code::ERROR_INVALID_PARAMETER));
-        }
+        check_parameter(!id.is_empty())?;
         cluster.change(async |client| client.remove_health_fault(&id).await)
     }
 }

@@ -1,14 +1,13 @@
 //! Creating and destroying clusters, and adding nodes. See [`client::lifecycle`] for how a named machine is found and
 //! how the request is authenticated to it.
 
-use crate::boundary::{Fail, Win32Result};
+use crate::boundary::{INVALID, Win32Result, check_not_null, check_parameter};
 use crate::ffi::{handle, marshal, runtime};
 use crate::session::access::Access;
 use crate::session::{Cluster, Node, ObjectHandle, Opened};
 use crate::sys::*;
 use client::lifecycle::{AddWait, Course, NewCluster, Step, machine_state};
 use core::ffi::c_void;
-use model::Win32Code;
 use std::net::IpAddr;
 use std::time::Duration;
 
@@ -51,9 +50,7 @@ exported! {
         pvcallbackarg: *const c_void,
     ) -> handle HNODE {
         handle::get::<Cluster>(hcluster)?;
-        if dwflags != 0 {
-            return Err(Fail(Win32Code::ERROR_INVALID_PARAMETER));
-        }
+        check_parameter(dwflags == 0)?;
         add_node(hcluster, lpsznodename, pfnprogresscallback, pvcallbackarg)
     }
 
@@ -81,9 +78,7 @@ exported! {
     /// Returns a machine's state: not installed 0, not configured 1, not running 3, running 19. Null means this
     /// machine.
     fn GetNodeClusterState(lpsznodename: PCWSTR, pdwclusterstate: *mut u32) -> code u32 {
-        if pdwclusterstate.is_null() {
-            return Err(Fail(Win32Code::ERROR_INVALID_PARAMETER));
-        }
+        check_not_null(pdwclusterstate)?;
         let name = marshal::read_opt_str(lpsznodename)?.filter(|name| !name.is_empty());
         let state = runtime::block_on(machine_state(name.as_deref()))?;
         marshal::put_required(pdwclusterstate, state as u32)
@@ -99,9 +94,7 @@ unsafe fn add_node(
     let cluster = handle::get::<Cluster>(cluster)?;
     // SAFETY: the caller guarantees that its pointers are valid.
     let name = unsafe { marshal::read_str(name) }?;
-    if name.is_empty() {
-        return Err(Fail(Win32Code::ERROR_INVALID_PARAMETER));
-    }
+    check_parameter(!name.is_empty())?;
     // SAFETY: the caller guarantees that its pointers are valid.
     let mut listener = unsafe { progress_listener(callback, argument) };
     let node = cluster
@@ -131,24 +124,21 @@ pub unsafe fn progress_listener(
 }
 
 unsafe fn read_config(config: *const CREATE_CLUSTER_CONFIG) -> Win32Result<NewCluster> {
-    let invalid = || Fail(Win32Code::ERROR_INVALID_PARAMETER);
-    if config.is_null() {
-        return Err(invalid());
-    }
+    check_not_null(config)?;
     // SAFETY: the caller guarantees that `config` is valid.
     let config = unsafe { copy_config(config) }?;
     let known_types = (CLUSTER_MGMT_POINT_TYPE_NONE..=CLUSTER_MGMT_POINT_TYPE_CNO_ONLY)
         .contains(&config.managementPointType)
         && (CLUSTER_MGMT_POINT_RESTYPE_AUTO..=CLUSTER_MGMT_POINT_RESTYPE_DNN).contains(&config.managementPointResType);
     if !known_types || (config.fEmptyCluster && config.cIpEntries > 0) {
-        return Err(invalid());
+        return Err(INVALID);
     }
     // SAFETY: the caller guarantees that each string and array is valid.
     unsafe {
         let name = marshal::read_str(config.lpszClusterName)?;
         let machines = read_names(config.cNodes, config.ppszNodeNames)?;
         if name.is_empty() || (config.cIpEntries > 0 && config.pIpEntries.is_null()) {
-            return Err(invalid());
+            return Err(INVALID);
         }
         let entries = match config.cIpEntries {
             0 => &[],
@@ -156,7 +146,7 @@ unsafe fn read_config(config: *const CREATE_CLUSTER_CONFIG) -> Win32Result<NewCl
         };
         let mut addresses = Vec::new();
         for entry in entries {
-            let ip: IpAddr = marshal::read_str(entry.lpszIpAddress)?.parse().map_err(|_| invalid())?;
+            let ip: IpAddr = marshal::read_str(entry.lpszIpAddress)?.parse().map_err(|_| INVALID)?;
             addresses.push((ip, entry.dwPrefixLength));
         }
         Ok(NewCluster { name, machines, addresses })
@@ -180,9 +170,7 @@ unsafe fn copy_config(config: *const CREATE_CLUSTER_CONFIG) -> Win32Result<CREAT
 }
 
 pub fn replace_node(cluster: &Cluster, current: &str, new: &str) -> Win32Result<()> {
-    if current.is_empty() || new.is_empty() {
-        return Err(Fail(Win32Code::ERROR_INVALID_PARAMETER));
-    }
+    check_parameter(!current.is_empty() && !new.is_empty())?;
     let mut ignore_progress = |_: &Step| true;
     let mut course = Course::new(&mut ignore_progress);
     cluster.change(async |client| client.replace_node(current, new, ADD_TIMEOUTS, &mut course).await).map(|_| ())
@@ -193,9 +181,7 @@ pub fn replace_node(cluster: &Cluster, current: &str, new: &str) -> Win32Result<
 /// # Safety
 /// `list` is null or has `count` pointers, each null or a NUL-terminated string.
 pub unsafe fn read_names(count: u32, list: *const PCWSTR) -> Win32Result<Vec<String>> {
-    if count == 0 || list.is_null() {
-        return Err(Fail(Win32Code::ERROR_INVALID_PARAMETER));
-    }
+    check_parameter(count > 0 && !list.is_null())?;
     // SAFETY: as above.
     let list = unsafe { std::slice::from_raw_parts(list, count as usize) };
     // SAFETY: as above.

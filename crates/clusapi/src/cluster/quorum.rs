@@ -1,6 +1,6 @@
 //! Quorum functions: selecting the witness resource, and checking whether a shutdown would lose quorum.
 
-use crate::boundary::{Fail, Win32Result};
+use crate::boundary::{Fail, INVALID, Win32Result, check_not_null};
 use crate::cluster::connection::connect;
 use crate::ffi::{handle, marshal};
 use crate::session::Resource;
@@ -30,9 +30,7 @@ exported! {
     /// CLUSTER_QUORUM_LOST. WSFC does not document the result, so it follows CLUSCTL_CLUSTER_CHECK_VOTER_DOWN. Flags
     /// and reasons are undocumented too, and any value is accepted.
     fn ResUtilVerifyShutdownSafe(_flags: u32, _reason: u32, presult: *mut u32) -> code u32 {
-        if presult.is_null() {
-            return Err(Fail(Win32Code::ERROR_INVALID_PARAMETER));
-        }
+        check_not_null(presult)?;
         let maintained = connect(None)?.query(async |client| {
             let node = client.status().await?.node_id.to_string();
             client.quorum_without(&node, false).await
@@ -55,6 +53,6 @@ unsafe fn set(resource: HRESOURCE, device: PCWSTR, quorum_type: u32) -> Win32Res
         CLUS_HYBRID_QUORUM => resource.change(async |client, id| client.set_witness(&id).await),
         CLUS_NODE_MAJORITY_QUORUM if view.core => resource.change(async |client, _| client.set_witness("").await),
         CLUS_NODE_MAJORITY_QUORUM | CLUS_LEGACY_QUORUM => Err(Fail(Win32Code::ERROR_NOT_QUORUM_CAPABLE)),
-        _ => Err(Fail(Win32Code::ERROR_INVALID_PARAMETER)),
+        _ => Err(INVALID),
     }
 }

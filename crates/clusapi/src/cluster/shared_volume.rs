@@ -1,6 +1,6 @@
 //! Cluster Shared Volume functions and volume path lookups. Queries about other local volumes use the mount table.
 
-use crate::boundary::{Fail, Win32Result};
+use crate::boundary::{Fail, INVALID, Win32Result, check_not_null, check_parameter};
 use crate::ffi::{handle, marshal};
 use crate::session::access::Access;
 use crate::session::{Cluster, Resource};
@@ -35,9 +35,7 @@ exported! {
     ) -> code u32 {
         let path = read_path(lpszvolumename)?;
         let known = ClusterSharedVolumeSnapshotStateUnknown..=ClusterSharedVolumePrepareForFreeze;
-        if !known.contains(&state) {
-            return Err(Fail(Win32Code::ERROR_INVALID_PARAMETER));
-        }
+        check_parameter(known.contains(&state))?;
         let dir = shared_volume_of(&path).ok_or(Fail(Win32Code::ERROR_NON_CSV_PATH))?;
         let freeze = [ClusterSharedVolumePrepareForHWSnapshot, ClusterSharedVolumePrepareForFreeze].contains(&state);
         Cluster::connect(None, Access::All)?.change(async |client| {
@@ -70,7 +68,7 @@ exported! {
         let path = read_path(lpszfilename)?;
         let lengths = [lpcchvolumepathname, lpcchvolumename];
         if lengths.iter().any(|length| length.is_null()) || lpszvolumepathname.is_null() || lpszvolumename.is_null() {
-            return Err(Fail(Win32Code::ERROR_INVALID_PARAMETER));
+            return Err(INVALID);
         }
         let volume = shared_volume_of(&canonical_path(&path)?).ok_or(Fail(Win32Code::ERROR_NON_CSV_PATH))?;
         let name = volume.to_str().ok_or(Fail(Win32Code::ERROR_INVALID_DATA))?;
@@ -101,9 +99,7 @@ exported! {
         cchbufferlength: u32,
     ) -> boolean BOOL {
         let path = canonical_path(&read_path(lpszvolumemountpoint)?)?;
-        if mount_point(&path)? != path {
-            return Err(Fail(Win32Code::ERROR_INVALID_PARAMETER));
-        }
+        check_parameter(mount_point(&path)? == path)?;
         if let Some(volume) = shared_volume_of(&path) {
             return write_path(&volume, lpszvolumename, cchbufferlength);
         }
@@ -123,7 +119,7 @@ pub fn shared_volume_of(path: &Path) -> Option<PathBuf> {
 unsafe fn read_path(path: PCWSTR) -> Win32Result<PathBuf> {
     // SAFETY: the caller guarantees that its pointers are valid.
     let path = unsafe { marshal::read_str(path) }?;
-    if path.is_empty() { Err(Fail(Win32Code::ERROR_INVALID_PARAMETER)) } else { Ok(PathBuf::from(path)) }
+    if path.is_empty() { Err(INVALID) } else { Ok(PathBuf::from(path)) }
 }
 
 /// Resolves symbolic links. The path must exist.
@@ -137,9 +133,7 @@ fn canonical_path(path: &Path) -> Win32Result<PathBuf> {
 }
 
 unsafe fn write_path(path: &Path, buffer: PWSTR, capacity: u32) -> Win32Result<bool> {
-    if buffer.is_null() {
-        return Err(Fail(Win32Code::ERROR_INVALID_PARAMETER));
-    }
+    check_not_null(buffer)?;
     let text = path.to_str().ok_or(Fail(Win32Code::ERROR_INVALID_DATA))?;
     if text.encode_utf16().count() >= capacity as usize {
         return Err(Fail(Win32Code::ERROR_FILENAME_EXCED_RANGE));

@@ -1,7 +1,7 @@
 //! Storage enclosures, which are only records in the cluster database. No enclosure is managed, and the public
 //! documentation specifies nothing more (not confirmed against WSFC).
 
-use crate::boundary::{Fail, Win32Result};
+use crate::boundary::{INVALID, Win32Result, check_parameter};
 use crate::cluster::lifecycle::progress_listener;
 use crate::ffi::{handle, marshal};
 use crate::session::Cluster;
@@ -63,9 +63,7 @@ exported! {
     ) -> code u32 {
         let cluster = handle::get::<Cluster>(hcluster)?;
         let name = read_name(lpszclusterstorageenclosurename)?;
-        if dwflags != 0 {
-            return Err(Fail(Win32Code::ERROR_INVALID_PARAMETER));
-        }
+        check_parameter(dwflags == 0)?;
         let path = format!("{STORAGE_NODES}\\{name}");
         cluster.change(async |client| client.delete_key(&path, true).await)
     }
@@ -74,5 +72,5 @@ exported! {
 unsafe fn read_name(name: PCWSTR) -> Win32Result<String> {
     // SAFETY: the caller guarantees that its pointers are valid.
     let name = unsafe { marshal::read_str(name) }?;
-    if name.is_empty() || name.contains('\\') { Err(Fail(Win32Code::ERROR_INVALID_PARAMETER)) } else { Ok(name) }
+    if name.is_empty() || name.contains('\\') { Err(INVALID) } else { Ok(name) }
 }

@@ -1,8 +1,8 @@
 //! Versions as WSFC numbers them: of the cluster, and of the structures that programs pass.
 
-use crate::boundary::{Fail, Win32Result};
+use crate::boundary::{Win32Result, check_parameter};
 use crate::sys::*;
-use model::{Value, Version, Win32Code};
+use model::{Value, Version};
 
 /// The major version of Windows Server 2025, whose features every functional level has.
 pub const WSFC_MAJOR_VERSION: u32 = 12;
@@ -29,8 +29,5 @@ pub fn translate_property(name: &str, value: Value) -> Value {
 /// Checks the `dwVersion` of a structure that is versioned by CLUSAPI_VERSION.
 pub fn check_struct_version(version: u32) -> Win32Result<()> {
     let known = CLUSAPI_VERSION_SERVER2008..=CLUSAPI_VERSION_GA;
-    match known.contains(&(version & CREATE_CLUSTER_MAJOR_VERSION_MASK)) {
-        true => Ok(()),
-        false => Err(Fail(Win32Code::ERROR_INVALID_PARAMETER)),
-    }
+    check_parameter(known.contains(&(version & CREATE_CLUSTER_MAJOR_VERSION_MASK)))
 }

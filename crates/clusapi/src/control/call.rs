@@ -2,7 +2,7 @@
 
 use super::code::{Code, Codes, Support};
 use super::library;
-use crate::boundary::{Fail, Win32Result};
+use crate::boundary::{Fail, INVALID, Win32Result, check_parameter};
 use crate::ffi::{file_time, marshal};
 use crate::objects::node;
 use crate::session::access::Access;
@@ -49,7 +49,7 @@ impl Call<'_> {
 
     /// Parses the input as a NUL-terminated string.
     pub fn text(&self) -> Win32Result<String> {
-        read_wide(self.input).ok_or(Fail(Win32Code::ERROR_INVALID_PARAMETER))
+        read_wide(self.input).ok_or(INVALID)
     }
 
     /// Parses the input as exactly `N` DWORDs.
@@ -57,7 +57,7 @@ impl Call<'_> {
         let (numbers, rest) = self.input.as_chunks::<4>();
         let numbers: Vec<u32> = numbers.iter().map(|number| u32::from_le_bytes(*number)).collect();
         let numbers = <[u32; N]>::try_from(numbers).ok().filter(|_| rest.is_empty());
-        numbers.ok_or(Fail(Win32Code::ERROR_INVALID_PARAMETER))
+        numbers.ok_or(INVALID)
     }
 }
 
@@ -113,9 +113,7 @@ impl Buffers<'_> {
     /// Each pointer is null or valid for the given size.
     pub unsafe fn new<'a>((input, input_bytes, output, capacity, returned): RawBuffers) -> Win32Result<Buffers<'a>> {
         let input_missing = input.is_null() && input_bytes > 0;
-        if input_missing || input_bytes > BUFFER_MAX || capacity > BUFFER_MAX {
-            return Err(Fail(Win32Code::ERROR_INVALID_PARAMETER));
-        }
+        check_parameter(!input_missing && input_bytes <= BUFFER_MAX && capacity <= BUFFER_MAX)?;
         // SAFETY: as above.
         let input =
             if input.is_null() { &[] } else { unsafe { slice::from_raw_parts(input.cast(), input_bytes as usize) } };

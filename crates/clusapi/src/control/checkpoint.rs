@@ -2,7 +2,7 @@
 //! which every node has, so nothing needs restoring before a resource comes online. Only the list of keys is stored.
 
 use super::call::{Call, Output};
-use crate::boundary::{Fail, Win32Result};
+use crate::boundary::{Fail, Win32Result, check_parameter};
 use client::{Reply, Value};
 use model::hive::join;
 use model::{Win32Code, fold};
@@ -18,9 +18,7 @@ pub fn list(call: &Call<'_>) -> Win32Result<Output> {
 /// already listed.
 pub fn add(call: &Call<'_>) -> Win32Result<Output> {
     let key = call.text()?;
-    if key.is_empty() || key.starts_with('\\') {
-        return Err(Fail(Win32Code::ERROR_INVALID_PARAMETER));
-    }
+    check_parameter(!key.is_empty() && !key.starts_with('\\'))?;
     let (list, stored) = read_checkpoints(call)?;
     call.query(async |client| client.key(&key).await)?;
     if stored.iter().any(|stored| fold::equals(stored, &key)) {

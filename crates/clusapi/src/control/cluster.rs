@@ -3,7 +3,7 @@
 use super::call::{Call, Output};
 use super::code::{Code, code, unsupported};
 use super::{fault_domain, object_info, properties, reasons, volume};
-use crate::boundary::{Fail, Win32Result};
+use crate::boundary::{Fail, INVALID, Win32Result};
 use crate::cluster::account;
 use crate::cluster::lifecycle;
 use crate::cluster::version::WSFC_MAJOR_VERSION;
@@ -108,7 +108,7 @@ fn check_voter(call: &Call<'_>, evicted: bool) -> Win32Result<Output> {
     let voter = call.text()?;
     let maintained = call.query(async |client| client.quorum_without(&voter, evicted).await);
     maintained.map(quorum).map_err(|fail| match fail {
-        Fail(Win32Code::ERROR_CLUSTER_NODE_NOT_FOUND) => Fail(Win32Code::ERROR_INVALID_PARAMETER),
+        Fail(Win32Code::ERROR_CLUSTER_NODE_NOT_FOUND) => INVALID,
         fail => fail,
     })
 }
@@ -131,7 +131,7 @@ fn upgrade(call: &Call<'_>) -> Win32Result<Output> {
     match call.numbers()? {
         [CHECK] => call.change(async |client| client.check_upgrade().await)?,
         [PERFORM] => call.change(async |client| client.perform_upgrade().await)?,
-        _ => return Err(Fail(Win32Code::ERROR_INVALID_PARAMETER)),
+        _ => return Err(INVALID),
     };
     Ok(Output::number(WSFC_MAJOR_VERSION))
 }
@@ -150,7 +150,7 @@ fn set_account_access(call: &Call<'_>) -> Win32Result<Output> {
             let (account, change) = account::parse_access_change(account, *access, *control)?;
             call.change(async |client| client.set_account_access(&account, change).await).map(|()| Output::DONE)
         }
-        _ => Err(Fail(Win32Code::ERROR_INVALID_PARAMETER)),
+        _ => Err(INVALID),
     }
 }
 

@@ -3,7 +3,7 @@
 use super::call::{Call, Output};
 use super::code::{Code, code, unsupported};
 use super::{object_info, properties, reasons};
-use crate::boundary::{Fail, Win32Result};
+use crate::boundary::{Win32Result, check_parameter};
 use crate::properties::encoding;
 use crate::sys::{CLUSCTL_GROUP_GET_LAST_MOVE_TIME_OUTPUT, GROUP_FAILURE_INFO_VERSION_1, SYSTEMTIME};
 use client::{GroupView, Object, PropertyScope};
@@ -115,9 +115,7 @@ fn set_ccf_epoch(call: &Call<'_>) -> Win32Result<Output> {
     const REQUIRED: [&str; 2] = ["CCFEpoch", "CCFEpochHigh"];
     let changes = encoding::parse_changes(call.input)?;
     let is_present = |name: &&str| changes.iter().any(|change| change.name.eq_ignore_ascii_case(name));
-    if changes.len() != REQUIRED.len() || !REQUIRED.iter().all(is_present) {
-        return Err(Fail(Win32Code::ERROR_INVALID_PARAMETER));
-    }
+    check_parameter(changes.len() == REQUIRED.len() && REQUIRED.iter().all(is_present))?;
     let group = Object::Group(call.name());
     call.change(async |client| client.set_properties(group, PropertyScope::Common, changes).await).map(Output::Empty)
 }

@@ -5,7 +5,7 @@ use super::code::{Code, code, notification, unsupported};
 use super::forward::on_node;
 use super::resource_type::{NETWORK_NAME, class_of, no_checkpoints, required_by};
 use super::{checkpoint, fault_domain, object_info, properties, reasons, volume, witness};
-use crate::boundary::{Fail, Win32Result};
+use crate::boundary::{Fail, INVALID, Win32Result, check_parameter};
 use crate::properties::encoding;
 use crate::sys::RESOURCE_FAILURE_INFO_VERSION_1;
 use client::{PropertyScope, PropertyView, ResourceTypeView, ResourceView};
@@ -220,19 +220,15 @@ fn set_maintenance_mode(call: &Call<'_>) -> Win32Result<Output> {
         }
         MAINTENANCE_EX_BYTES => {
             let [on, mode, _, signature] = call.numbers()?;
-            if signature != MAINTENANCE_SIGNATURE || mode > UNCLUSTER {
-                return Err(Fail(Win32Code::ERROR_INVALID_PARAMETER));
-            }
+            check_parameter(signature == MAINTENANCE_SIGNATURE && mode <= UNCLUSTER)?;
             if on != 0 && mode > DISABLE_IS_ALIVE {
                 return Err(Fail(Win32Code::ERROR_NOT_SUPPORTED));
             }
             on
         }
-        _ => return Err(Fail(Win32Code::ERROR_INVALID_PARAMETER)),
+        _ => return Err(INVALID),
     };
-    if on > 1 {
-        return Err(Fail(Win32Code::ERROR_INVALID_PARAMETER));
-    }
+    check_parameter(on <= 1)?;
     call.change(async |client| client.set_resource_maintenance(call.name(), on == 1).await).map(Output::Empty)
 }
 

@@ -1,7 +1,7 @@
 //! Control codes for shared volumes.
 
 use super::call::{Call, Output};
-use crate::boundary::{Fail, Win32Result};
+use crate::boundary::{Fail, INVALID, Win32Result, check_parameter};
 use crate::sys::*;
 use client::{Object, ResourceView, Volume};
 use model::value_list::{dwords, encode_value_list, read_wide, wide_array};
@@ -28,13 +28,11 @@ pub fn is_shared(call: &Call<'_>) -> Win32Result<Output> {
 /// exactly one volume.
 pub fn set_maintenance(call: &Call<'_>) -> Win32Result<Output> {
     let Some((on, name)) = call.input.split_first_chunk().filter(|(_, name)| name.len() == 2 * NAME_UNITS) else {
-        return Err(Fail(Win32Code::ERROR_INVALID_PARAMETER));
+        return Err(INVALID);
     };
     let on = u32::from_le_bytes(*on);
     let volume = volume(call)?.ok_or(Fail(Win32Code::ERROR_INVALID_FUNCTION))?;
-    if on > 1 || !read_wide(name).is_some_and(|name| has_name(&volume, &name)) {
-        return Err(Fail(Win32Code::ERROR_INVALID_PARAMETER));
-    }
+    check_parameter(on <= 1 && read_wide(name).is_some_and(|name| has_name(&volume, &name)))?;
     call.change(async |client| client.set_resource_maintenance(call.name(), on == 1).await).map(Output::Empty)
 }
 
@@ -106,26 +104,25 @@ pub fn redirect(call: &Call<'_>) -> Win32Result<Output> {
     let (_, volume) = online_volume(call)?;
     match call.input.is_empty() || has_name(&volume, &call.text()?) {
         true => Ok(Output::text(&volume.folder)),
-        false => Err(Fail(Win32Code::ERROR_INVALID_PARAMETER)),
+        false => Err(INVALID),
     }
 }
 
 /// Renames the volume that a CLUSTER_SHARED_VOLUME_RENAME_INPUT selects, among those of the resource or the cluster.
 pub fn rename(call: &Call<'_>) -> Win32Result<Output> {
-    let invalid = Fail(Win32Code::ERROR_INVALID_PARAMETER);
     let is_of_cluster = matches!(call.object, Object::Cluster);
     let volumes = match is_of_cluster {
         true => call.query(async |client| client.volumes().await)?.volumes,
         false => vec![volume(call)?.ok_or(Fail(Win32Code::ERROR_INVALID_FUNCTION))?],
     };
     let (selector, name) =
-        call.input.split_at_checked(size_of::<CLUSTER_SHARED_VOLUME_RENAME_INPUT_VOLUME>()).ok_or(invalid)?;
+        call.input.split_at_checked(size_of::<CLUSTER_SHARED_VOLUME_RENAME_INPUT_VOLUME>()).ok_or(INVALID)?;
     let key = &selector[offset_of!(CLUSTER_SHARED_VOLUME_RENAME_INPUT_VOLUME, Anonymous)..];
     let is_offset = selector.starts_with(&ClusterSharedVolumeRenameInputTypeVolumeOffset.to_le_bytes());
     let is_selected = |volume: &&Volume| match is_offset {
         true => !is_of_cluster && key.starts_with(&[0; 8]),
         false => read_wide(key).is_some_and(|key| has_name(volume, &key) || key == format!("{}:0", volume.resource_id)),
     };
-    let (volume, name) = volumes.iter().find(is_selected).zip(read_wide(name)).ok_or(invalid)?;
+    let (volume, name) = volumes.iter().find(is_selected).zip(read_wide(name)).ok_or(INVALID)?;
     call.change(async |client| client.rename_volume(&volume.resource_id, &name).await).map(|()| Output::DONE)
 }

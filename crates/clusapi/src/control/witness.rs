@@ -2,7 +2,7 @@
 
 use super::call::{Call, Output};
 use super::forward;
-use crate::boundary::{Fail, Win32Result};
+use crate::boundary::{Fail, INVALID, Win32Result};
 use crate::properties::encoding;
 use client::{CloudSecret, ControlResourceRequest, Object, PropertyScope};
 use model::property_list::encode_property_list;
@@ -37,7 +37,7 @@ fn update_secret(call: &Call<'_>, name: &str, kind: fn(String) -> CloudSecret) -
     }
     let given = encoding::parse_changes(call.input)?.into_iter().find(|change| fold::equals(&change.name, name));
     let Some(Value::Sz(secret)) = given.and_then(|change| change.value) else {
-        return Err(Fail(Win32Code::ERROR_INVALID_PARAMETER));
+        return Err(INVALID);
     };
     let stored = call.query(async |client| client.properties(call.object, PropertyScope::Private).await)?;
     let location = LOCATION.iter().filter_map(|name| Some((*name, encoding::find_string(&stored, name)?)));

@@ -1,6 +1,6 @@
 //! Marshals UTF-16 strings, output parameters and caller-owned memory across the C boundary.
 
-use crate::boundary::{Fail, Win32Result};
+use crate::boundary::{Fail, INVALID, Win32Result, check_not_null, check_parameter};
 use core::ffi::c_void;
 use model::Win32Code;
 
@@ -10,7 +10,7 @@ use model::Win32Code;
 /// `text` is null or NUL-terminated.
 pub unsafe fn read_str(text: *const u16) -> Win32Result<String> {
     // SAFETY: as above.
-    unsafe { read_opt_str(text) }?.ok_or(Fail(Win32Code::ERROR_INVALID_PARAMETER))
+    unsafe { read_opt_str(text) }?.ok_or(INVALID)
 }
 
 /// Like [`read_str`], but null yields `None`.
@@ -20,8 +20,7 @@ pub unsafe fn read_str(text: *const u16) -> Win32Result<String> {
 pub unsafe fn read_opt_str(text: *const u16) -> Win32Result<Option<String>> {
     // SAFETY: as above.
     let units = unsafe { wide_slice(text) };
-    let text = units.map(String::from_utf16).transpose();
-    text.map_err(|_| Fail(Win32Code::ERROR_INVALID_PARAMETER))
+    units.map(String::from_utf16).transpose().map_err(|_| INVALID)
 }
 
 /// Returns the UTF-16 units of a string without its NUL, or `None` for null.
@@ -49,9 +48,7 @@ pub unsafe fn wide_slice<'a>(text: *const u16) -> Option<&'a [u16]> {
 /// # Safety
 /// Each pointer is null or valid.
 pub unsafe fn write_str(text: &str, buffer: *mut u16, length: *mut u32) -> Win32Result<()> {
-    if length.is_null() {
-        return Err(Fail(Win32Code::ERROR_INVALID_PARAMETER));
-    }
+    check_not_null(length)?;
     let units: Vec<u16> = text.encode_utf16().collect();
     // SAFETY: as above; the write stays within the buffer.
     unsafe {
@@ -88,9 +85,7 @@ pub unsafe fn write_opt_str(text: &str, buffer: *mut u16, length: *mut u32) -> W
 /// # Safety
 /// Each pointer is null or valid.
 pub unsafe fn write_strs<const N: usize>(texts: [(&str, *mut u16, *mut u32); N]) -> Win32Result<()> {
-    if texts.iter().any(|(_, _, length)| length.is_null()) {
-        return Err(Fail(Win32Code::ERROR_INVALID_PARAMETER));
-    }
+    check_parameter(texts.iter().all(|(_, _, length)| !length.is_null()))?;
     let texts = texts.map(|(text, buffer, length)| (to_wide(text), buffer, length));
     // SAFETY: as above.
     let fits = texts.each_ref().map(|(units, buffer, length)| unsafe {
@@ -127,9 +122,7 @@ pub unsafe fn put<T>(out: *mut T, value: T) {
 /// # Safety
 /// `out` is null or valid for writes.
 pub unsafe fn put_required<T>(out: *mut T, value: T) -> Win32Result<()> {
-    if out.is_null() {
-        return Err(Fail(Win32Code::ERROR_INVALID_PARAMETER));
-    }
+    check_not_null(out)?;
     // SAFETY: as above.
     unsafe { out.write(value) };
     Ok(())

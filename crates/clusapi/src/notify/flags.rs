@@ -64,9 +64,8 @@ pub fn handle_close(object_type: u32) -> u64 {
 pub mod v1 {
     use super::super::port::Subject;
     use super::{cluster, group, link, node, registry, resource, resource_type};
-    use crate::boundary::{Fail, Win32Result};
+    use crate::boundary::{Win32Result, check_parameter};
     use client::{Notification, object_type};
-    use model::Win32Code;
 
     pub const NODE_STATE: u32 = 0x1;
     pub const NODE_DELETED: u32 = 0x2;
@@ -152,7 +151,6 @@ pub mod v1 {
             Subject::ResourceType(_) => RESOURCE_TYPE_DELETED | RESOURCE_TYPE_PROPERTY,
             Subject::Key(_) => REGISTRY_NAME | REGISTRY_ATTRIBUTES | REGISTRY_VALUE | REGISTRY_SUBTREE,
         };
-        let is_valid = filter != 0 && filter & !(allowed | HANDLE_CLOSE) == 0;
-        if is_valid { Ok(()) } else { Err(Fail(Win32Code::ERROR_INVALID_PARAMETER)) }
+        check_parameter(filter != 0 && filter & !(allowed | HANDLE_CLOSE) == 0)
     }
 }

@@ -7,7 +7,7 @@ mod port;
 
 pub use port::handle_closed;
 
-use crate::boundary::{Fail, Win32Result};
+use crate::boundary::{Fail, INVALID, Win32Result, check_not_null, check_parameter};
 use crate::ffi::{handle, marshal};
 use crate::registry::key::OpenKey;
 use crate::session::{Cluster, Group, NetInterface, Network, Node, Resource};
@@ -47,7 +47,7 @@ exported! {
         let cluster = optional_cluster(hchange, hcluster)?;
         let filters = match (filters.is_null(), dwfiltercount) {
             (_, 0) => &[],
-            (true, _) => return Err(Fail(Win32Code::ERROR_INVALID_PARAMETER)),
+            (true, _) => return Err(INVALID),
             (false, count) => std::slice::from_raw_parts(filters, count as usize),
         };
         let filters = filters.iter().map(|filter| parse_v2_filter(*filter)).collect::<Win32Result<Vec<_>>>()?;
@@ -81,10 +81,8 @@ exported! {
         let object = hobject.addr().cast_signed();
         let (cluster, subject) = subject_of(object)?;
         let filter = parse_v2_filter(filter)?;
-        let Filter::V2 { object_type, .. } = filter else { return Err(Fail(Win32Code::ERROR_INVALID_PARAMETER)) };
-        if subject.object_type().is_some_and(|actual| actual != object_type) {
-            return Err(Fail(Win32Code::ERROR_INVALID_PARAMETER));
-        }
+        let Filter::V2 { object_type, .. } = filter else { return Err(INVALID) };
+        check_parameter(subject.object_type().is_none_or(|actual| actual == object_type))?;
         add(&port, &cluster, Registration::new(object, dwnotifykey, filter, subject))
     }
 
@@ -162,9 +160,7 @@ exported! {
     /// with it.
     fn GetNotifyEventHandle(hchange: HCHANGE, lphtargetevent: *mut HANDLE) -> code u32 {
         let port = Arc::clone(&handle::get::<PortHandle>(hchange)?.0);
-        if lphtargetevent.is_null() {
-            return Err(Fail(Win32Code::ERROR_INVALID_PARAMETER));
-        }
+        check_not_null(lphtargetevent)?;
         let signal = port.signal_handle();
         marshal::put_required(lphtargetevent, std::ptr::without_provenance_mut(signal.cast_unsigned()))
     }
@@ -173,7 +169,7 @@ exported! {
 /// Resolves a port handle and checks its version.
 fn port(handle: HCHANGE, is_v2: bool) -> Win32Result<Arc<Port>> {
     let port = Arc::clone(&handle::get::<PortHandle>(handle)?.0);
-    if port.is_v2 == is_v2 { Ok(port) } else { Err(Fail(Win32Code::ERROR_INVALID_PARAMETER)) }
+    if port.is_v2 == is_v2 { Ok(port) } else { Err(INVALID) }
 }
 
 /// Returns true if the caller asks for a new port. Programs pass either null or INVALID_HANDLE_VALUE for that.
@@ -184,7 +180,7 @@ fn is_new(port: HCHANGE) -> bool {
 fn optional_cluster(port: HCHANGE, cluster: HCLUSTER) -> Win32Result<Option<Arc<Cluster>>> {
     match (port, cluster) {
         (port, INVALID_HANDLE) if is_new(port) => Ok(None),
-        (_, INVALID_HANDLE) => Err(Fail(Win32Code::ERROR_INVALID_PARAMETER)),
+        (_, INVALID_HANDLE) => Err(INVALID),
         (_, cluster) => handle::get(cluster).map(Some),
     }
 }
@@ -217,9 +213,7 @@ fn add(port: &Arc<Port>, cluster: &Cluster, mut registration: Registration) -> W
 }
 
 fn parse_v2_filter(filter: NOTIFY_FILTER_AND_TYPE) -> Win32Result<Filter> {
-    if !OBJECT_TYPES.contains(&filter.dwObjectType) || filter.FilterFlags == 0 {
-        return Err(Fail(Win32Code::ERROR_INVALID_PARAMETER));
-    }
+    check_parameter(OBJECT_TYPES.contains(&filter.dwObjectType) && filter.FilterFlags != 0)?;
     Ok(Filter::V2 { object_type: filter.dwObjectType, flags: filter.FilterFlags.cast_unsigned() })
 }
 
@@ -265,7 +259,7 @@ fn name_of(cluster: &Cluster, subject: &Subject) -> Win32Result<String> {
 
 unsafe fn write_payload(payload: &[u8], buffer: *mut u8, size: *mut u32) -> Win32Result<()> {
     if size.is_null() {
-        return if buffer.is_null() { Ok(()) } else { Err(Fail(Win32Code::ERROR_INVALID_PARAMETER)) };
+        return if buffer.is_null() { Ok(()) } else { Err(INVALID) };
     }
     // SAFETY: the caller guarantees that its pointers are valid, and the write stays within the buffer.
     unsafe {

@@ -1,10 +1,10 @@
 //! Affinity rule functions. Rules are addressed by name and have no handles.
 
-use crate::boundary::{Fail, Win32Result};
+use crate::boundary::{INVALID, Win32Result};
 use crate::ffi::{handle, marshal};
 use crate::session::{Cluster, Group, map_deleted};
 use crate::sys::*;
-use model::{AffinityType, Win32Code};
+use model::AffinityType;
 use std::sync::Arc;
 
 exported! {
@@ -17,7 +17,7 @@ exported! {
         let cluster = handle::get::<Cluster>(hcluster)?;
         let name = marshal::read_str(rulename)?;
         let kind = AffinityType::from_number(ruletype.cast_unsigned());
-        let kind = kind.ok_or(Fail(Win32Code::ERROR_INVALID_PARAMETER))?;
+        let kind = kind.ok_or(INVALID)?;
         cluster.change(async |client| client.create_affinity_rule(&name, kind, &[], false).await)
     }
 

@@ -1,6 +1,6 @@
 //! The Cluster*Enum functions. An enumeration is a snapshot of names, taken when it is opened.
 
-use crate::boundary::{Fail, Win32Result};
+use crate::boundary::{Fail, Win32Result, check_parameter};
 use crate::ffi::{handle, marshal};
 use crate::objects::listing::{self, ListedObject};
 use crate::objects::resource_dependencies;
@@ -195,8 +195,7 @@ exported! {
 
 /// Checks that a type mask has at least one bit, and only known bits.
 pub fn check_mask(mask: u32, known: i32) -> Win32Result<()> {
-    let is_valid = mask != 0 && mask & !known.cast_unsigned() == 0;
-    if is_valid { Ok(()) } else { Err(Fail(Win32Code::ERROR_INVALID_PARAMETER)) }
+    check_parameter(mask != 0 && mask & !known.cast_unsigned() == 0)
 }
 
 pub fn has_bit(mask: u32, kind: i32) -> bool {

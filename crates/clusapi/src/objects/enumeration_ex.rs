@@ -1,7 +1,7 @@
 //! The Cluster*EnumEx functions, which return each item's id, name and other fields in one buffer. All data is fetched
 //! as one consistent snapshot when the enumeration is opened; the cluster is not queried again.
 
-use crate::boundary::{Fail, Win32Result};
+use crate::boundary::{Fail, INVALID, Win32Result, check_not_null, check_parameter};
 use crate::ffi::{handle, marshal};
 use crate::objects::enumeration::check_mask;
 use crate::objects::listing::{self, ListedObject};
@@ -51,7 +51,7 @@ exported! {
     /// Like ClusterOpenEnum. `poptions` must be null.
     fn ClusterOpenEnumEx(hcluster: HCLUSTER, dwtype: u32, poptions: *const core::ffi::c_void) -> handle HCLUSENUMEX {
         let cluster = handle::get::<Cluster>(hcluster)?;
-        reject_options(poptions)?;
+        check_parameter(poptions.is_null())?;
         listing::check_cluster_mask(dwtype)?;
         Ok(handle::insert(ClusterItems(cluster.query(async |client| listing::cluster_objects(&client, dwtype).await)?)))
     }
@@ -76,7 +76,7 @@ exported! {
     /// Like ClusterNodeOpenEnum. `poptions` must be null.
     fn ClusterNodeOpenEnumEx(hnode: HNODE, dwtype: u32, poptions: *const core::ffi::c_void) -> handle HNODEENUMEX {
         let node = handle::get::<Node>(hnode)?;
-        reject_options(poptions)?;
+        check_parameter(poptions.is_null())?;
         check_mask(dwtype, listing::NODE_MASK)?;
         Ok(handle::insert(NodeItems(node.query(async |client, id| listing::node_objects(&client, &id, dwtype).await)?)))
     }
@@ -207,10 +207,6 @@ exported! {
     }
 }
 
-fn reject_options(options: *const core::ffi::c_void) -> Win32Result<()> {
-    if options.is_null() { Ok(()) } else { Err(Fail(Win32Code::ERROR_INVALID_PARAMETER)) }
-}
-
 /// Names of the common properties to return with each item.
 struct RequestedProperties {
     writable: Vec<String>,
@@ -226,9 +222,7 @@ impl RequestedProperties {
         read_only_bytes: u32,
         flags: u32,
     ) -> Win32Result<RequestedProperties> {
-        if flags != 0 {
-            return Err(Fail(Win32Code::ERROR_INVALID_PARAMETER));
-        }
+        check_parameter(flags == 0)?;
         // SAFETY: the caller guarantees that its pointers are valid.
         unsafe {
             Ok(RequestedProperties { writable: names(writable, bytes)?, read_only: names(read_only, read_only_bytes)? })
@@ -270,7 +264,7 @@ unsafe fn names(list: PCWSTR, bytes: u32) -> Win32Result<Vec<String>> {
     // SAFETY: the caller guarantees that its pointers are valid.
     let units = unsafe { std::slice::from_raw_parts(list, bytes as usize / 2) };
     let names = units.split(|unit| *unit == 0).take_while(|name| !name.is_empty());
-    let text = |name: &[u16]| String::from_utf16(name).map_err(|_| Fail(Win32Code::ERROR_INVALID_PARAMETER));
+    let text = |name: &[u16]| String::from_utf16(name).map_err(|_| INVALID);
     names.map(text).collect()
 }
 
@@ -347,9 +341,7 @@ impl<T> ItemWriter<T> {
         size: *mut u32,
         build: impl FnOnce(&dyn Fn(Part) -> *mut u8) -> T,
     ) -> Win32Result<()> {
-        if size.is_null() {
-            return Err(Fail(Win32Code::ERROR_INVALID_PARAMETER));
-        }
+        check_not_null(size)?;
         // SAFETY: as above; the write stays within the buffer.
         unsafe {
             let capacity = *size as usize;

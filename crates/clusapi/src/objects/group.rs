@@ -1,6 +1,6 @@
 //! Group functions: open, create, delete, online, offline and move.
 
-use crate::boundary::{Fail, Win32Result};
+use crate::boundary::{INVALID, Win32Result, check_not_null, check_parameter};
 use crate::ffi::{handle, marshal};
 use crate::objects::node;
 use crate::properties::encoding;
@@ -59,9 +59,7 @@ exported! {
     /// Returns the CLUSGROUP_TYPE that the group was created with.
     fn ResUtilGetClusterGroupType(hgroup: HGROUP, grouptype: *mut CLUSGROUP_TYPE) -> code u32 {
         let group = handle::get::<Group>(hgroup)?;
-        if grouptype.is_null() {
-            return Err(Fail(Win32Code::ERROR_INVALID_PARAMETER));
-        }
+        check_not_null(grouptype)?;
         let view = group.query(async |client, id| { client.group(&id).await })?;
         marshal::put_required(grouptype, view.group_type.cast_signed())
     }
@@ -80,7 +78,7 @@ exported! {
         let group_type = match pgroupinfo.as_ref() {
             None => ClusGroupTypeUnknown,
             Some(info) if info.dwVersion == CLUSTER_CREATE_GROUP_INFO_VERSION => info.groupType,
-            Some(_) => return Err(Fail(Win32Code::ERROR_INVALID_PARAMETER)),
+            Some(_) => return Err(INVALID),
         };
         create(hcluster, lpszgroupname, group_type.cast_unsigned())
     }
@@ -119,7 +117,7 @@ exported! {
     fn SetClusterGroupNodeList | SetClusterGroupNodeListEx(hgroup: HGROUP, nodecount: u32, nodelist: *const HNODE) -> code u32 {
         let group = handle::get::<Group>(hgroup)?;
         if nodecount > NODES_MAX || (nodecount > 0 && nodelist.is_null()) {
-            return Err(Fail(Win32Code::ERROR_INVALID_PARAMETER));
+            return Err(INVALID);
         }
         let handles = if nodecount == 0 { &[] } else { std::slice::from_raw_parts(nodelist, nodecount as usize) };
         let nodes = handles.iter().map(|handle| node::required_id(*handle, &group.cluster)).collect::<Win32Result<Vec<_>>>()?;
@@ -201,9 +199,7 @@ exported! {
     /// Cancels a queued or running move; the group returns to its persistent state. The flags must be 0.
     fn CancelClusterGroupOperation(hgroup: HGROUP, dwcancelflags_reserved: u32) -> code u32 {
         let group = handle::get::<Group>(hgroup)?;
-        if dwcancelflags_reserved != 0 {
-            return Err(Fail(Win32Code::ERROR_INVALID_PARAMETER));
-        }
+        check_parameter(dwcancelflags_reserved == 0)?;
         group.operate(async |client, id| { client.cancel_group_operation(&id).await })
     }
 }

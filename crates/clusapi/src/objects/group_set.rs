@@ -1,6 +1,6 @@
 //! Group set functions: membership, dependencies and enumeration.
 
-use crate::boundary::{Fail, Win32Result};
+use crate::boundary::{Fail, INVALID, Win32Result, check_parameter};
 use crate::ffi::{handle, marshal};
 use crate::session::access::Access;
 use crate::session::{Cluster, Group, GroupSet, ObjectHandle, Opened, close, open_object};
@@ -33,7 +33,7 @@ exported! {
         let name = marshal::read_str(lpavailabilitysetname)?;
         let config = match pavailabilitysetconfig.as_ref() {
             Some(config) if config.dwVersion == CLUSTER_AVAILABILITY_SET_CONFIG_V1 => *config,
-            _ => return Err(Fail(Win32Code::ERROR_INVALID_PARAMETER)),
+            _ => return Err(INVALID),
         };
         let domains = Domains { fault: config.dwFaultDomains, update: config.dwUpdateDomains };
         let spare = config.bReserveSpareNode != 0;
@@ -122,9 +122,7 @@ exported! {
     ) -> code u32 {
         let set = handle::get::<GroupSet>(hdependentgroupset)?;
         let (cluster, name) = (marshal::read_str(lpremoteclustername)?, marshal::read_str(lpremotegroupsetname)?);
-        if cluster.is_empty() || name.is_empty() {
-            return Err(Fail(Win32Code::ERROR_INVALID_PARAMETER));
-        }
+        check_parameter(!cluster.is_empty() && !name.is_empty())?;
         let remote = Cluster::connect(Some(&cluster), Access::Read)?;
         let provider = remote.query(async |client| client.group_set(&name).await)?.name;
         set.change(async |client, id| client.add_remote_dependency(&id, &cluster, &provider).await)

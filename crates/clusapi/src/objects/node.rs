@@ -1,6 +1,6 @@
 //! Node functions: open, state, pause, drain, resume and evict.
 
-use crate::boundary::{Fail, Win32Result};
+use crate::boundary::{Fail, Win32Result, check_parameter};
 use crate::ffi::{handle, marshal, runtime};
 use crate::session::access::Access;
 use crate::session::{Cluster, Node, close, cluster_of, open_object};
@@ -75,9 +75,7 @@ exported! {
         let target = optional_id(hnodedraintarget, &node.cluster)?;
         let flags = DrainFlags::from_bits(dwpauseflags)?;
         if bdrainnode == 0 {
-            if target.is_some() {
-                return Err(Fail(Win32Code::ERROR_INVALID_PARAMETER));
-            }
+            check_parameter(target.is_none())?;
             return node.operate(async |client, id| { client.pause_node(&id).await.map(|()| Reply::Done) });
         }
         node.operate(async |client, id| { client.drain_node(&id, target.as_deref(), flags).await })
@@ -96,9 +94,7 @@ exported! {
     ) -> code u32 {
         let node = handle::get::<Node>(hnode)?;
         let failback = ResumeFailback::from_number(eresumefailbacktype.cast_unsigned())?;
-        if dwresumeflagsreserved != 0 {
-            return Err(Fail(Win32Code::ERROR_INVALID_PARAMETER));
-        }
+        check_parameter(dwresumeflagsreserved == 0)?;
         // WSFC documents only success and failure. The node is resumed, though groups may still be moving.
         node.operate(async |client, id| { client.resume_node_with(&id, failback).await }).map(|_| Reply::Done)
     }

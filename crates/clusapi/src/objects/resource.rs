@@ -1,6 +1,6 @@
 //! Resource functions: open, create, delete, online, offline, group membership and possible owners.
 
-use crate::boundary::{Fail, Win32Result};
+use crate::boundary::{Fail, INVALID, Win32Result, check_not_null, check_parameter};
 use crate::ffi::{handle, marshal};
 use crate::objects::node;
 use crate::properties::encoding;
@@ -47,9 +47,7 @@ exported! {
 
     fn ResUtilGetResourceName(hresource: HRESOURCE, pszresourcename: PWSTR, pcchresourcenameinout: *mut u32) -> code u32 {
         let resource = handle::get::<Resource>(hresource)?;
-        if pcchresourcenameinout.is_null() {
-            return Err(Fail(Win32Code::ERROR_INVALID_PARAMETER));
-        }
+        check_not_null(pcchresourcenameinout)?;
         let view = resource.query(async |client, id| { client.resource(&id).await })?;
         marshal::write_str(&view.name, pszresourcename, pcchresourcenameinout)
     }
@@ -65,9 +63,7 @@ exported! {
         let group = handle::get::<Group>(hgroup)?;
         let (name, type_name) = (marshal::read_str(lpszresourcename)?, marshal::read_str(lpszresourcetype)?);
         let separate = CLUSTER_RESOURCE_SEPARATE_MONITOR.cast_unsigned();
-        if dwflags & !separate != 0 {
-            return Err(Fail(Win32Code::ERROR_INVALID_PARAMETER));
-        }
+        check_parameter(dwflags & !separate == 0)?;
         let created = group.change(async |client, id| {
             client.create_resource(&id, &name, &type_name, dwflags == separate).await
         })?;
@@ -144,9 +140,7 @@ exported! {
     /// Takes the resource offline and brings it online again. The flags must be 0.
     fn RestartClusterResource | RestartClusterResourceEx(hresource: HRESOURCE, dwflags: u32) -> code u32 {
         let resource = handle::get::<Resource>(hresource)?;
-        if dwflags != 0 {
-            return Err(Fail(Win32Code::ERROR_INVALID_PARAMETER));
-        }
+        check_parameter(dwflags == 0)?;
         resource.operate(async |client, id| { client.restart_resource(&id).await })
     }
 
@@ -169,7 +163,7 @@ exported! {
     ) -> code u32 {
         if flags & !CLUSAPI_CHANGE_RESOURCE_GROUP_FORCE_MOVE_TO_CSV != 0 {
             handle::get::<Resource>(hresource)?;
-            return Err(Fail(Win32Code::ERROR_INVALID_PARAMETER));
+            return Err(INVALID);
         }
         change_group(hresource, hgroup)
     }

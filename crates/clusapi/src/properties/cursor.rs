@@ -1,7 +1,7 @@
 //! The ResUtilGet*Property functions, which read a property list value by value. Each validates the value and advances
 //! the caller's cursor to the next property. Nothing changes if the value is rejected.
 
-use crate::boundary::{Fail, Win32Result};
+use crate::boundary::{Fail, INVALID, Win32Result, check_not_null, check_parameter};
 use crate::ffi::file_time::ticks;
 use crate::ffi::marshal;
 use crate::properties::list_buffer::{decode_as, input_bytes, put_number};
@@ -103,8 +103,6 @@ exported! {
     }
 }
 
-const INVALID: Fail = Fail(Win32Code::ERROR_INVALID_PARAMETER);
-
 /// The value at the caller's position in a list, and the distance to the next property.
 struct Cursor {
     value: PropertyValue,
@@ -126,14 +124,10 @@ impl Cursor {
         list: *mut *mut u8,
         size: *mut u32,
     ) -> Win32Result<Cursor> {
-        if value.is_null() || list.is_null() || size.is_null() {
-            return Err(INVALID);
-        }
+        check_parameter(!value.is_null() && !list.is_null() && !size.is_null())?;
         // SAFETY: as above.
         let (start, left) = unsafe { (*list, *size as usize) };
-        if start.is_null() {
-            return Err(INVALID);
-        }
+        check_not_null(start)?;
         // SAFETY: as above.
         let rest = unsafe { std::slice::from_raw_parts(start, left) };
         let before = value.addr().checked_sub(start.addr()).ok_or(INVALID)?;

@@ -1,12 +1,12 @@
 //! Converts between the client's property types and WSFC property lists.
 
-use crate::boundary::{Fail, Win32Result};
+use crate::boundary::{INVALID, Win32Result, check_parameter};
 use crate::cluster::version::translate_property;
 use crate::ffi::marshal;
 use client::{ObjectKind, PropertyChange, PropertyScope, PropertyView};
+use model::Value;
 use model::property::{self, Syntax};
 use model::property_list::{ListedProperty, PropertyValue, decode_property_list, encode_property_list};
-use model::{Value, Win32Code};
 use proto::command::value_from_wire;
 use proto::log;
 use std::sync::Arc;
@@ -190,20 +190,17 @@ pub unsafe fn read_instructions(list: *const u8, bytes: u32) -> Win32Result<Vec<
     }
     // SAFETY: as above.
     let list = unsafe { std::slice::from_raw_parts(list, bytes as usize) };
-    let refused = Fail(Win32Code::ERROR_INVALID_PARAMETER);
-    let list = decode_property_list(list).map_err(|_| refused)?;
+    let list = decode_property_list(list).map_err(|_| INVALID)?;
     let named = |property: ListedProperty| {
         let value = property.values.first().and_then(PropertyValue::to_value);
-        value.map(|value| (property.name, value)).ok_or(refused)
+        value.map(|value| (property.name, value)).ok_or(INVALID)
     };
     list.into_iter().map(named).collect()
 }
 
 /// Parses a property list into changes. An empty buffer is invalid.
 pub fn parse_changes(list: &[u8]) -> Win32Result<Vec<PropertyChange>> {
-    if list.is_empty() {
-        return Err(Fail(Win32Code::ERROR_INVALID_PARAMETER));
-    }
+    check_parameter(!list.is_empty())?;
     let list = decode_property_list(list)?;
     let change = |property: ListedProperty| {
         let value = property.values.first().and_then(PropertyValue::to_value);

@@ -1,7 +1,7 @@
 //! Parameter blocks: the structs in which resource libraries hold their private properties, as described by a property
 //! table.
 
-use crate::boundary::{Fail, Win32Result};
+use crate::boundary::{Fail, Win32Result, check_parameter};
 use crate::ffi::marshal;
 use crate::properties::list_buffer::{OutputBuffer, input_bytes, parse_input};
 use crate::properties::property_table::BAD_ARGUMENTS;
@@ -174,9 +174,7 @@ unsafe fn validated_value(item: &Item, block: *const u8, stored: &StoredValues) 
     value.iter().try_for_each(|value| item.check(value))?;
     let is_unchanged =
         || load_value(item, stored, false).is_ok_and(|current| item.or_empty(current) == item.or_empty(value.clone()));
-    if item.has_flag(RESUTIL_PROPITEM_READ_ONLY) && !is_unchanged() {
-        return Err(Fail(Win32Code::ERROR_INVALID_PARAMETER));
-    }
+    check_parameter(!item.has_flag(RESUTIL_PROPITEM_READ_ONLY) || is_unchanged())?;
     let current = || stored.value(&item.path).and_then(|current| item.convert_stored(current));
     Ok(value.or_else(|| current().filter(|current| *current == item.or_empty(None))))
 }

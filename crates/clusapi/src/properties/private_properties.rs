@@ -1,7 +1,7 @@
 //! Private properties without a property table: all values in a key and its subkeys, each with its own name and type.
 //! Backslashes in a property name denote subkeys.
 
-use crate::boundary::{Fail, Win32Result};
+use crate::boundary::{Fail, Win32Result, check_parameter};
 use crate::ffi::marshal;
 use crate::properties::encoding::stored_property;
 use crate::properties::list_buffer::{OutputBuffer, input_bytes, parse_input};
@@ -73,9 +73,7 @@ unsafe fn read_changes(list: *const c_void, size: u32) -> Win32Result<Changes> {
 /// ERROR_INVALID_PARAMETER.
 pub fn add(property: &RawProperty<'_>, changes: &mut Changes) -> Win32Result<()> {
     let value = &property.values[0];
-    if !value.format().is_some_and(|format| is_storable(format.into())) {
-        return Err(Fail(Win32Code::ERROR_INVALID_PARAMETER));
-    }
+    check_parameter(value.format().is_some_and(|format| is_storable(format.into())))?;
     let value = value.read().map_err(|_| Fail(Win32Code::ERROR_INVALID_DATA))?;
     changes.set(ValuePath::from_property(&property.name)?, value.to_value());
     Ok(())

@@ -1,7 +1,7 @@
 //! Registry batches: atomic conditional writes, and reads from one consistent snapshot.
 
 use super::secrets;
-use crate::boundary::{Fail, Win32Result};
+use crate::boundary::{Fail, INVALID, Win32Result, check_not_null, check_parameter};
 use crate::ffi::mutex::lock;
 use crate::ffi::{handle, marshal};
 use crate::registry::key::{self, OpenKey};
@@ -48,9 +48,7 @@ exported! {
     /// Creates a batch whose paths are relative to `hkey`.
     fn ClusterRegCreateBatch(hkey: HKEY, phregbatch: *mut HREGBATCH) -> long i32 {
         // For this function alone, the WSFC reference treats a null handle as an invalid parameter.
-        if hkey.is_null() {
-            return Err(Fail(Win32Code::ERROR_INVALID_PARAMETER));
-        }
+        check_not_null(hkey)?;
         let key = key::get(hkey)?;
         marshal::put_required(phregbatch, 0)?;
         marshal::put_required(phregbatch, handle::insert(Batch { key, steps: Mutex::default() }))
@@ -81,7 +79,7 @@ exported! {
         if flags & !WRITE_FLAGS != 0 {
             handle::remove::<Batch>(hregbatch)?;
             marshal::put(failedcommandnumber, -1);
-            return Err(Fail(Win32Code::ERROR_INVALID_PARAMETER));
+            return Err(INVALID);
         }
         commit(hregbatch, true, failedcommandnumber)
     }
@@ -96,9 +94,7 @@ exported! {
     fn ClusterRegReadBatchAddCommand(hregreadbatch: HREGREADBATCH, wzsubkeyname: PCWSTR, wzvaluename: PCWSTR) -> long i32 {
         let batch = handle::get::<ReadBatch>(hregreadbatch)?;
         let subkey = marshal::read_opt_str(wzsubkeyname)?.unwrap_or_default();
-        if subkey.starts_with('\\') {
-            return Err(Fail(Win32Code::ERROR_INVALID_PARAMETER));
-        }
+        check_parameter(!subkey.starts_with('\\'))?;
         let name = marshal::read_opt_str(wzvaluename)?.unwrap_or_default();
         lock(&batch.steps).push((subkey, name));
         Ok(())
@@ -124,9 +120,7 @@ exported! {
         pbatchcommand: *mut CLUSTER_READ_BATCH_COMMAND,
     ) -> long i32 {
         let reply = handle::get::<ReadReply>(hregreadbatchreply)?;
-        if pbatchcommand.is_null() {
-            return Err(Fail(Win32Code::ERROR_INVALID_PARAMETER));
-        }
+        check_not_null(pbatchcommand)?;
         let mut next = lock(&reply.next);
         let record = reply.records.get(*next).ok_or(Fail(Win32Code::ERROR_NO_MORE_ITEMS))?;
         *next += 1;
@@ -148,7 +142,6 @@ exported! {
 
 /// Converts a batch command to a step. Rejects unknown commands and those that occur only in notifications and replies.
 fn parse_step(command: CLUSTER_REG_COMMAND, name: Option<String>, options: u32, data: &[u8]) -> Win32Result<BatchStep> {
-    let invalid = Fail(Win32Code::ERROR_INVALID_PARAMETER);
     let has_data = matches!(
         command,
         CLUSREG_SET_VALUE
@@ -157,12 +150,10 @@ fn parse_step(command: CLUSTER_REG_COMMAND, name: Option<String>, options: u32, 
             | CLUSREG_CONDITION_IS_GREATER_THAN
             | CLUSREG_CONDITION_IS_LESS_THAN
     );
-    if !has_data && !data.is_empty() {
-        return Err(invalid);
-    }
+    check_parameter(has_data || data.is_empty())?;
     let value = || decode(options, data);
     // The default value has an empty name, but a key must have a path.
-    let path = || name.clone().filter(|path| !path.is_empty() && !path.starts_with('\\')).ok_or(invalid);
+    let path = || name.clone().filter(|path| !path.is_empty() && !path.starts_with('\\')).ok_or(INVALID);
     let named = || name.clone().unwrap_or_default();
     Ok(match command {
         CLUSREG_SET_VALUE => BatchStep::SetValue { name: named(), value: value()? },
@@ -177,7 +168,7 @@ fn parse_step(command: CLUSTER_REG_COMMAND, name: Option<String>, options: u32, 
         CLUSREG_CONDITION_IS_LESS_THAN => BatchStep::ValueLess { name: named(), value: value()? },
         CLUSREG_CONDITION_KEY_EXISTS => BatchStep::KeyExists { path: path()? },
         CLUSREG_CONDITION_KEY_NOT_EXISTS => BatchStep::KeyNotExists { path: path()? },
-        _ => return Err(invalid),
+        _ => return Err(INVALID),
     })
 }
 
@@ -208,9 +199,7 @@ unsafe fn read_all(batch: HREGREADBATCH, flags: u32, reply: *mut HREGREADBATCHRE
     let batch = handle::remove::<ReadBatch>(batch)?;
     // SAFETY: the caller guarantees that its pointers are valid.
     unsafe { marshal::put_required(reply, 0) }?;
-    if flags & !READ_FLAGS != 0 {
-        return Err(Fail(Win32Code::ERROR_INVALID_PARAMETER));
-    }
+    check_parameter(flags & !READ_FLAGS == 0)?;
     let steps = std::mem::take(&mut *lock(&batch.steps));
     let key = &batch.key;
     let mut results = key.cluster.query(async |client| client.read_batch(&key.path, &steps).await)?;

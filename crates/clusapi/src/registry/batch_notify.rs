@@ -1,6 +1,6 @@
 //! Batch notification ports: queues of the batches committed at or below a key.
 
-use crate::boundary::{Fail, Win32Result};
+use crate::boundary::{Fail, Win32Result, check_not_null};
 use crate::ffi::mutex::lock;
 use crate::ffi::{handle, marshal, runtime};
 use crate::registry::key;
@@ -82,9 +82,7 @@ exported! {
         pbatchcommand: *mut CLUSTER_BATCH_COMMAND,
     ) -> long i32 {
         let batch = handle::get::<BatchNotification>(hbatchnotification)?;
-        if pbatchcommand.is_null() {
-            return Err(Fail(Win32Code::ERROR_INVALID_PARAMETER));
-        }
+        check_not_null(pbatchcommand)?;
         let mut next = lock(&batch.next);
         let record = batch.commands.get(*next).ok_or(Fail(Win32Code::ERROR_NO_MORE_ITEMS))?;
         *next += 1;

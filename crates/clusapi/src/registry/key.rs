@@ -1,7 +1,7 @@
 //! Keys of the cluster database: open, create, delete and enumerate.
 
 use super::secrets;
-use crate::boundary::{Fail, Win32Result};
+use crate::boundary::{Fail, INVALID, Win32Result, check_parameter};
 use crate::ffi::{file_time, handle, marshal};
 use crate::session::{Cluster, Group, NetInterface, Network, Node, ObjectHandle, Resource, close, map_deleted};
 use crate::sys::*;
@@ -146,9 +146,7 @@ exported! {
         let key = get(hkey)?;
         let name = marshal::read_str(lpszsubkey)?;
         let path = subkey_path(&key, &name)?;
-        if name.is_empty() {
-            return Err(Fail(Win32Code::ERROR_INVALID_PARAMETER));
-        }
+        check_parameter(!name.is_empty())?;
         key.require(KEY_CREATE_SUB_KEY)?;
         key.check_deleted(key.cluster.change(async |client| { client.delete_key(&path, false).await }))
     }
@@ -158,9 +156,7 @@ exported! {
         let key = get_with(key, KEY_CREATE_SUB_KEY)?;
         let name = marshal::read_str(keyname)?;
         let path = subkey_path(&key, &name)?;
-        if name.is_empty() {
-            return Err(Fail(Win32Code::ERROR_INVALID_PARAMETER));
-        }
+        check_parameter(!name.is_empty())?;
         match key.check_deleted(key.cluster.change(async |client| { client.delete_key(&path, true).await })) {
             Err(Fail(Win32Code::ERROR_FILE_NOT_FOUND)) if treatnokeyaserror == 0 => Ok(()),
             result => result,
@@ -232,7 +228,7 @@ fn open_object_key<T: ObjectHandle>(object: &T, class: &str, desired: u32) -> Wi
 fn open(cluster: Cluster, path: String, desired: u32) -> Win32Result<isize> {
     // Generic rights are limited by the access level of the connection.
     let rights = match desired {
-        0 => return Err(Fail(Win32Code::ERROR_INVALID_PARAMETER)),
+        0 => return Err(INVALID),
         desired if desired & (GENERIC_ALL | MAXIMUM_ALLOWED) != 0 => KEY_ALL_ACCESS,
         desired if desired & GENERIC_READ != 0 => KEY_READ | desired,
         desired => desired,
@@ -247,9 +243,7 @@ fn open(cluster: Cluster, path: String, desired: u32) -> Win32Result<isize> {
 
 /// Returns the full path of a subkey.
 fn subkey_path(key: &OpenKey, path: &str) -> Win32Result<String> {
-    if path.starts_with('\\') {
-        return Err(Fail(Win32Code::ERROR_INVALID_PARAMETER));
-    }
+    check_parameter(!path.starts_with('\\'))?;
     Ok(if path.is_empty() { key.path.clone() } else { join(&key.path, path) })
 }
 

@@ -1,7 +1,7 @@
 //! Security descriptors of keys, stored and returned in self-relative form. They are not enforced: the cluster's access
 //! list governs all keys (docs/divergences.md).
 
-use crate::boundary::{Fail, Win32Result};
+use crate::boundary::{Fail, INVALID, Win32Result, check_not_null, check_parameter};
 use crate::ffi::marshal;
 use crate::registry::key;
 use crate::sys::*;
@@ -33,9 +33,7 @@ exported! {
     ) -> long i32 {
         let key = key::get(hkey)?;
         let parts = check_parts(requestedinformation)?;
-        if lpcbsecuritydescriptor.is_null() {
-            return Err(Fail(Win32Code::ERROR_INVALID_PARAMETER));
-        }
+        check_not_null(lpcbsecuritydescriptor)?;
         if parts & !part::SACL != 0 {
             key.require(READ_CONTROL)?;
         }
@@ -85,7 +83,7 @@ unsafe fn set(key: HKEY, parts: u32, descriptor: PSECURITY_DESCRIPTOR) -> Win32R
 }
 
 fn check_parts(parts: u32) -> Win32Result<u32> {
-    if parts == 0 || parts & !part::ALL != 0 { Err(Fail(Win32Code::ERROR_INVALID_PARAMETER)) } else { Ok(parts) }
+    if parts == 0 || parts & !part::ALL != 0 { Err(INVALID) } else { Ok(parts) }
 }
 
 /// Copies a self-relative descriptor. Its length is not given, so it is taken to end with its last part.
@@ -93,21 +91,16 @@ fn check_parts(parts: u32) -> Win32Result<u32> {
 /// # Safety
 /// `at` is null or points to a complete descriptor.
 unsafe fn read_descriptor(at: *const u8) -> Win32Result<Bytes> {
-    let invalid = Fail(Win32Code::ERROR_INVALID_PARAMETER);
-    if at.is_null() {
-        return Err(invalid);
-    }
+    check_not_null(at)?;
     // SAFETY: every descriptor starts with a header.
     let header = unsafe { &*at.cast::<[u8; HEADER]>() };
-    let parts = security::offsets(header).ok_or(invalid)?;
+    let parts = security::offsets(header).ok_or(INVALID)?;
     let mut end = HEADER;
     for (part, offset) in parts {
         if offset == 0 {
             continue;
         }
-        if !(HEADER..DESCRIPTOR_BYTES_MAX).contains(&offset) {
-            return Err(invalid);
-        }
+        check_parameter((HEADER..DESCRIPTOR_BYTES_MAX).contains(&offset))?;
         // SAFETY: the part is at the offset in the header, and starts with its length.
         let length = unsafe {
             let start = at.add(offset);

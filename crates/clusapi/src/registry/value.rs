@@ -1,6 +1,6 @@
 //! Registry values: read, write, enumerate, and conversion to and from bytes.
 
-use crate::boundary::{Fail, Win32Result};
+use crate::boundary::{Fail, INVALID, Win32Result, check_parameter};
 use crate::ffi::{handle, marshal};
 use crate::registry::key::get_with;
 use crate::session::Cluster;
@@ -33,9 +33,7 @@ exported! {
     /// The flags must be 0.
     fn ClusterRegSyncDatabase(hcluster: HCLUSTER, flags: u32) -> long i32 {
         let cluster = handle::get::<Cluster>(hcluster)?;
-        if flags != 0 {
-            return Err(Fail(Win32Code::ERROR_INVALID_PARAMETER));
-        }
+        check_parameter(flags == 0)?;
         cluster.query(async |client| client.cluster().await).map(|_| ())
     }
 
@@ -82,7 +80,7 @@ exported! {
 pub unsafe fn read_data<'a>(data: *const u8, bytes: u32) -> Win32Result<&'a [u8]> {
     match (data.is_null(), bytes) {
         (_, 0) => Ok(&[]),
-        (true, _) => Err(Fail(Win32Code::ERROR_INVALID_PARAMETER)),
+        (true, _) => Err(INVALID),
         // SAFETY: as above.
         (false, bytes) => Ok(unsafe { std::slice::from_raw_parts(data, bytes as usize) }),
     }
@@ -90,7 +88,7 @@ pub unsafe fn read_data<'a>(data: *const u8, bytes: u32) -> Win32Result<&'a [u8]
 
 unsafe fn write_data(value: &Value, data: *mut u8, bytes: *mut u32) -> Win32Result<()> {
     if bytes.is_null() {
-        return if data.is_null() { Ok(()) } else { Err(Fail(Win32Code::ERROR_INVALID_PARAMETER)) };
+        return if data.is_null() { Ok(()) } else { Err(INVALID) };
     }
     let encoded = encode(value);
     // SAFETY: the caller guarantees that its pointers are valid, and the write stays within the buffer.
@@ -122,20 +120,19 @@ pub fn encode(value: &Value) -> Vec<u8> {
 /// Decodes a value of the given type. Types that the database does not support and invalid data yield
 /// ERROR_INVALID_PARAMETER.
 pub fn decode(kind: REG_VALUE_TYPE, bytes: &[u8]) -> Win32Result<Value> {
-    let invalid = Fail(Win32Code::ERROR_INVALID_PARAMETER);
     Ok(match kind {
         REG_SZ => Value::Sz(decode_text(bytes)?),
         REG_EXPAND_SZ => Value::ExpandSz(decode_text(bytes)?),
         REG_BINARY => Value::Binary(Bytes::copy_from_slice(bytes)),
-        REG_DWORD => Value::Dword(u32::from_le_bytes(bytes.try_into().map_err(|_| invalid)?)),
-        REG_QWORD => Value::Qword(u64::from_le_bytes(bytes.try_into().map_err(|_| invalid)?)),
+        REG_DWORD => Value::Dword(u32::from_le_bytes(bytes.try_into().map_err(|_| INVALID)?)),
+        REG_QWORD => Value::Qword(u64::from_le_bytes(bytes.try_into().map_err(|_| INVALID)?)),
         REG_MULTI_SZ => {
             let units = units(bytes)?;
             let items = units.split(|unit| *unit == 0).take_while(|item| !item.is_empty());
-            let items = items.map(|item| String::from_utf16(item).map_err(|_| invalid));
+            let items = items.map(|item| String::from_utf16(item).map_err(|_| INVALID));
             Value::MultiSz(items.collect::<Win32Result<_>>()?)
         }
-        _ => return Err(invalid),
+        _ => return Err(INVALID),
     })
 }
 
@@ -143,11 +140,11 @@ pub fn decode(kind: REG_VALUE_TYPE, bytes: &[u8]) -> Win32Result<Value> {
 fn decode_text(bytes: &[u8]) -> Win32Result<String> {
     let units = units(bytes)?;
     let text = units.split(|unit| *unit == 0).next().unwrap_or_default();
-    String::from_utf16(text).map_err(|_| Fail(Win32Code::ERROR_INVALID_PARAMETER))
+    String::from_utf16(text).map_err(|_| INVALID)
 }
 
 fn units(bytes: &[u8]) -> Win32Result<Vec<u16>> {
-    let (units, []) = bytes.as_chunks::<2>() else { return Err(Fail(Win32Code::ERROR_INVALID_PARAMETER)) };
+    let (units, []) = bytes.as_chunks::<2>() else { return Err(INVALID) };
     Ok(units.iter().map(|unit| u16::from_le_bytes(*unit)).collect())
 }
 

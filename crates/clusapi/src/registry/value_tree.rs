@@ -1,12 +1,12 @@
 //! The values in a key and its subkeys: read as one snapshot and changed atomically.
 
 use super::secrets;
-use crate::boundary::{Fail, Win32Result};
+use crate::boundary::{INVALID, Win32Result};
 use crate::registry::key::OpenKey;
 use client::{BatchStep, Key};
+use model::Value;
 use model::fold::{Folded, fold};
 use model::hive::{below, join};
-use model::{Value, Win32Code};
 use std::collections::BTreeMap;
 
 /// Depth that includes all subkeys.
@@ -27,7 +27,7 @@ impl ValuePath {
     pub fn from_property(name: &str) -> Win32Result<ValuePath> {
         let (subkey, name) = match name.rsplit_once('\\') {
             Some((subkey, _)) if subkey.split('\\').any(str::is_empty) => {
-                return Err(Fail(Win32Code::ERROR_INVALID_PARAMETER));
+                return Err(INVALID);
             }
             Some(parts) => parts,
             None => ("", name),
@@ -136,6 +136,8 @@ impl Changes {
 #[cfg(test)]
 mod tests {
     use super::*;
+    use crate::boundary::Fail;
+    use model::Win32Code;
 
     fn value_path(subkey: &str, name: &str) -> ValuePath {
         ValuePath { subkey: subkey.into(), name: name.into() }

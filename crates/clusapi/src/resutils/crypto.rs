@@ -1,7 +1,7 @@
 //! The cluster crypto provider: encrypts a resource's data so that any node can decrypt it after a failover. The keys
 //! never leave the service.
 
-use crate::boundary::{Fail, Win32Result};
+use crate::boundary::{Win32Result, check_parameter};
 use crate::ffi::{handle, marshal};
 use crate::registry::value::read_data;
 use crate::session::access::Access;
@@ -9,7 +9,6 @@ use crate::session::{Cluster, close, map_deleted};
 use crate::sys::*;
 use client::CryptContainer;
 use core::ffi::{CStr, c_char};
-use model::Win32Code;
 
 /// The provider types that Windows knows. All of them use the same cipher here.
 const PROVIDER_TYPES: std::ops::RangeInclusive<u32> = 1..=24;
@@ -78,9 +77,7 @@ exported! {
         let provider = handle::get::<Provider>(hcluscryptprovider)?;
         let input = read_data(pcryptinput, cbcryptinput)?;
         clear_outputs(ppcryptoutput, pcbcryptoutput)?;
-        if input.is_empty() {
-            return Err(Fail(Win32Code::ERROR_INVALID_PARAMETER));
-        }
+        check_parameter(!input.is_empty())?;
         let result = provider.cluster.query(async |client| client.decrypt(&provider.container, input).await);
         put_output(&result.map_err(map_deleted)?, ppcryptoutput, pcbcryptoutput)
     }
@@ -101,7 +98,6 @@ exported! {
 }
 
 unsafe fn open(resource: PCWSTR, name: PCWSTR, provider: *const i8, kind: u32, flags: u32) -> Win32Result<isize> {
-    let invalid = Fail(Win32Code::ERROR_INVALID_PARAMETER);
     // SAFETY: the caller guarantees that its pointers are valid.
     let (resource, name) = unsafe { (marshal::read_str(resource)?, marshal::read_opt_str(name)?) };
     let name = name.filter(|name| !name.is_empty()).unwrap_or_else(|| DEFAULT_CONTAINER.into());
@@ -111,9 +107,7 @@ unsafe fn open(resource: PCWSTR, name: PCWSTR, provider: *const i8, kind: u32, f
         // SAFETY: the caller guarantees that its pointers are valid.
         unsafe { CStr::from_ptr(provider.cast::<c_char>()) }.to_string_lossy().into_owned()
     };
-    if !PROVIDER_TYPES.contains(&kind) || UNKNOWN_TYPES.contains(&kind) || flags & !CREATE != 0 {
-        return Err(invalid);
-    }
+    check_parameter(PROVIDER_TYPES.contains(&kind) && !UNKNOWN_TYPES.contains(&kind) && flags & !CREATE == 0)?;
     let cluster = Cluster::connect(None, Access::All)?;
     let open = async |client: client::Client| {
         client.crypt_container(&resource, &name, &provider, kind, flags & CREATE != 0).await

@@ -3,7 +3,7 @@
 //! Each search uses one snapshot of the group and follows the order of the dependency expressions, including every
 //! member of an OR set. A recursive search is depth first and visits each resource once.
 
-use crate::boundary::{Fail, Win32Result};
+use crate::boundary::{Fail, Win32Result, check_not_null, check_parameter};
 use crate::cluster::connection::connect;
 use crate::ffi::{handle, marshal};
 use crate::objects::resource_dependencies::{GroupResources, private_properties};
@@ -114,9 +114,7 @@ exported! {
         pcchnetwork: *mut u32,
     ) -> code u32 {
         let resource = handle::get::<Resource>(hresource)?;
-        if [pcchaddress, pcchsubnetmask, pcchnetwork].iter().any(|length| length.is_null()) {
-            return Err(Fail(Win32Code::ERROR_INVALID_PARAMETER));
-        }
+        check_parameter(!pcchaddress.is_null() && !pcchsubnetmask.is_null() && !pcchnetwork.is_null())?;
         let address = marshal::read_str(CLUS_RESTYPE_NAME_IPADDR)?;
         let found = find_provider(&resource, false, |provider| Ok(fold::equals(&provider.type_name, &address)))?;
         let found = AddressSettings::read(&resource, &private_properties(&resource, &found.ok_or(NO_MORE_ITEMS)?)?)?;
@@ -136,9 +134,7 @@ exported! {
         pcchdriveletter: *mut u32,
     ) -> code u32 {
         let resource = resource_of(hcluster, hresource)?;
-        if pcchdriveletter.is_null() {
-            return Err(Fail(Win32Code::ERROR_INVALID_PARAMETER));
-        }
+        check_not_null(pcchdriveletter)?;
         let storage = ResourceClass { class: CLUS_RESCLASS_STORAGE.cast_unsigned(), subclass: 0 };
         let disk = find_provider(&resource, false, storage.matcher(&resource.cluster))?.ok_or(NO_MORE_ITEMS)?;
         let properties = private_properties(&resource, &disk)?;
@@ -237,9 +233,7 @@ impl ResourceClass {
     /// # Safety
     /// `info` is null or valid.
     unsafe fn read(info: *const CLUS_RESOURCE_CLASS_INFO) -> Win32Result<ResourceClass> {
-        if info.is_null() {
-            return Err(Fail(Win32Code::ERROR_INVALID_PARAMETER));
-        }
+        check_not_null(info)?;
         // SAFETY: as above; every bit pattern is valid for each union member.
         unsafe {
             let info = info.read().Anonymous.Anonymous;

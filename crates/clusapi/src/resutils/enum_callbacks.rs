@@ -4,7 +4,7 @@
 //! call any function. The handles passed to it are closed when it returns. It returns 0 to continue,
 //! ERROR_NO_MORE_ITEMS to stop with success, or any other code to stop with that code.
 
-use crate::boundary::{Fail, Win32Result};
+use crate::boundary::{Fail, INVALID, Win32Result};
 use crate::cluster::connection::connect;
 use crate::ffi::{handle, marshal};
 use crate::objects::enumeration::{check_mask, has_bit};
@@ -25,7 +25,7 @@ exported! {
     /// Calls back for every node, with its state.
     fn ResUtilNodeEnum(hcluster: HCLUSTER, pnodecallback: LPNODE_CALLBACK, pparameter: *mut c_void) -> code u32 {
         let cluster = handle::get::<Cluster>(hcluster)?;
-        let callback = required(pnodecallback)?;
+        let callback = pnodecallback.ok_or(INVALID)?;
         let access = cluster.grant(Access::FULL)?;
         let nodes = cluster.query(async |client| client.nodes().await)?;
         let ids = nodes.into_iter().map(|node| node.id.to_string());
@@ -63,7 +63,7 @@ exported! {
         pparameter: *mut c_void,
     ) -> code u32 {
         let excluded = optional::<Resource>(hself)?;
-        let callback = required(prescallback)?;
+        let callback = prescallback.ok_or(INVALID)?;
         let type_filter = marshal::read_opt_str(lpszrestypename)?;
         let cluster = match &excluded {
             Some(resource) => resource.cluster.clone(),
@@ -105,7 +105,7 @@ exported! {
         pparameter: *mut c_void,
     ) -> code u32 {
         let resource = handle::get::<Resource>(hself)?;
-        let callback = required(prescallback)?;
+        let callback = prescallback.ok_or(INVALID)?;
         check_mask(enumtype, CLUSTER_RESOURCE_ENUM_ALL)?;
         let access = resource.cluster.grant(Access::FULL)?;
         let (related, owners) = related(&resource, enumtype)?;
@@ -116,10 +116,6 @@ exported! {
         }
         Ok(())
     }
-}
-
-fn required<T>(callback: Option<T>) -> Win32Result<T> {
-    callback.ok_or(Fail(Win32Code::ERROR_INVALID_PARAMETER))
 }
 
 /// Resolves a handle that may be null.
@@ -161,7 +157,7 @@ unsafe fn enumerate_groups(
 ) -> Win32Result<()> {
     let cluster = handle::get::<Cluster>(hcluster)?;
     let excluded = optional::<Group>(hself)?;
-    let callback = required(callback)?;
+    let callback = callback.ok_or(INVALID)?;
     let access = cluster.grant(Access::FULL)?;
     let groups = cluster.query(async |client| client.groups().await)?;
     let groups = groups.into_iter().filter(|group| type_filter.is_none_or(|wanted| group.group_type == wanted));
@@ -206,7 +202,7 @@ unsafe fn enumerate_cluster_resources(
 ) -> Win32Result<()> {
     let cluster = handle::get::<Cluster>(hcluster)?;
     let excluded = optional::<Resource>(hself)?;
-    let callback = required(callback)?;
+    let callback = callback.ok_or(INVALID)?;
     // SAFETY: the caller guarantees that its pointers are valid.
     let type_filter = unsafe { marshal::read_opt_str(type_filter) }?;
     let filter = ResourceFilter { excluded, type_filter, access: cluster.grant(desired)? };

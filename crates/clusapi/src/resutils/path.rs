@@ -1,6 +1,6 @@
 //! Resutils path functions: Windows-style paths on a system with one directory tree and no drives.
 
-use crate::boundary::Fail;
+use crate::boundary::{Fail, INVALID};
 use crate::ffi::marshal;
 use crate::sys::*;
 use model::Win32Code;
@@ -12,7 +12,7 @@ exported! {
     /// yields ERROR_PATH_NOT_FOUND, and a file in the way yields ERROR_DIRECTORY.
     fn ResUtilCreateDirectoryTree(pszpath: PCWSTR) -> code u32 {
         match ParsedPath::parse(&marshal::read_str(pszpath)?) {
-            None => Err(Fail(Win32Code::ERROR_INVALID_PARAMETER)),
+            None => Err(INVALID),
             Some(ParsedPath::Foreign) => Err(Fail(Win32Code::ERROR_PATH_NOT_FOUND)),
             Some(ParsedPath::Local(path)) => std::fs::create_dir_all(path).map_err(|error| Fail(io_error_code(error.kind()))),
         }

@@ -1,8 +1,7 @@
 //! Comparison of Paxos tags, the version stamps of a WSFC cluster configuration.
 
-use crate::boundary::{Fail, Win32Result};
+use crate::boundary::{INVALID, Win32Result};
 use crate::sys::*;
-use model::Win32Code;
 
 exported! {
     /// Returns whether two tags are equal.
@@ -31,11 +30,8 @@ impl Tag {
     /// # Safety
     /// `tag` is null or valid.
     unsafe fn read(tag: *const PaxosTagCStruct) -> Win32Result<Tag> {
-        if tag.is_null() {
-            return Err(Fail(Win32Code::ERROR_INVALID_PARAMETER));
-        }
         // SAFETY: as above.
-        let tag = unsafe { tag.read() };
+        let tag = unsafe { tag.as_ref() }.ok_or(INVALID)?;
         Ok(Tag {
             epoch: tag.Epoch_Value,
             epoch_ticks: tag.Epoch_DateTime_ticks,

@@ -2,7 +2,7 @@
 //! value. Results are copies that the caller frees with LocalFree. The output pointer of a setter must hold null or an
 //! earlier copy, which is freed.
 
-use crate::boundary::{Fail, Win32Result};
+use crate::boundary::{Fail, INVALID, Win32Result};
 use crate::ffi::marshal;
 use crate::properties::expand_sz::expand;
 use crate::registry::key::{self, OpenKey};
@@ -157,7 +157,6 @@ exported! {
     }
 }
 
-const INVALID: Fail = Fail(Win32Code::ERROR_INVALID_PARAMETER);
 const MULTI_SZ: u16 = CLUSPROP_FORMAT_MULTI_SZ as u16;
 const NO_COPY: *mut *mut u8 = std::ptr::null_mut();
 

@@ -1,6 +1,6 @@
 //! Cluster roles, each identified by the resource type that implements it.
 
-use crate::boundary::{Fail, Win32Result};
+use crate::boundary::{Fail, INVALID, Win32Result};
 use crate::ffi::{handle, marshal};
 use crate::session::Cluster;
 use crate::sys::*;
@@ -57,7 +57,7 @@ exported! {
 
 fn type_of(role: CLUSTER_ROLE) -> Win32Result<PCWSTR> {
     let found = usize::try_from(role).ok().and_then(|role| ROLE_TYPES.get(role));
-    found.copied().ok_or(Fail(Win32Code::ERROR_INVALID_PARAMETER))
+    found.copied().ok_or(INVALID)
 }
 
 #[cfg(test)]

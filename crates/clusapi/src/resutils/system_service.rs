@@ -2,7 +2,7 @@
 //!
 //! Service handles live in this library's handle table. The optional log callback receives the cause of a failure.
 
-use crate::boundary::{Fail, Win32Result};
+use crate::boundary::{Fail, INVALID, Win32Result, check_parameter};
 use crate::ffi::{handle, marshal, runtime};
 use crate::resutils::environment::network_names;
 use crate::session::Resource;
@@ -76,9 +76,7 @@ exported! {
         pfnlogevent: PLOG_EVENT_ROUTINE,
         hresourcehandle: isize,
     ) -> code u32 {
-        if dwdesiredaccess == 0 {
-            return Err(Fail(Win32Code::ERROR_INVALID_PARAMETER));
-        }
+        check_parameter(dwdesiredaccess != 0)?;
         set_start_parameters(pszservicename, schscmhandle, phservice, Log(pfnlogevent, hresourcehandle))
     }
 
@@ -145,9 +143,7 @@ pub fn close(service: SC_HANDLE) -> Win32Result<bool> {
 unsafe fn set_start_parameters(name: PCWSTR, manager: SC_HANDLE, out: *mut SC_HANDLE, log: Log) -> Win32Result<()> {
     // SAFETY: as above.
     let name = unsafe {
-        if out.is_null() || raw_handle(out.read()) != 0 {
-            return Err(Fail(Win32Code::ERROR_INVALID_PARAMETER));
-        }
+        check_parameter(!out.is_null() && out.read().is_null())?;
         marshal::read_str(name)?
     };
     service_control::check(manager)?;
@@ -191,11 +187,10 @@ fn verify(service: &Service) -> Win32Result<()> {
 
 /// Kills a process, but only if it belongs to a service, so that a wrong pid kills nothing else.
 fn kill_service_process(process: u32) -> Win32Result<()> {
-    const NO_PROCESS: Fail = Fail(Win32Code::ERROR_INVALID_PARAMETER);
-    let pid = i32::try_from(process).ok().and_then(Pid::from_raw).ok_or(NO_PROCESS)?;
+    let pid = i32::try_from(process).ok().and_then(Pid::from_raw).ok_or(INVALID)?;
     // Open the pidfd before checking the owner, so that the pid cannot be reused in between.
-    let handle = pidfd_open(pid, PidfdFlags::empty()).map_err(|_| NO_PROCESS)?;
-    wait(async { Systemd::connect().await?.service_of(process).await })?.ok_or(NO_PROCESS)?;
+    let handle = pidfd_open(pid, PidfdFlags::empty()).map_err(|_| INVALID)?;
+    wait(async { Systemd::connect().await?.service_of(process).await })?.ok_or(INVALID)?;
     for (signal, timeout_s) in [(Signal::TERM, Some(TERM_TIMEOUT_S)), (Signal::KILL, None)] {
         match pidfd_send_signal(&handle, signal) {
             Err(Errno::SRCH) => return Ok(()),

@@ -3,7 +3,7 @@
 //! The caller owns the CLUS_WORKER: `hThread` is the thread's handle, and `Terminate` is a stop request that the thread
 //! must poll. No thread is ever killed.
 
-use crate::boundary::{Fail, Win32Result};
+use crate::boundary::{Fail, INVALID, Win32Result, check_not_null};
 use crate::ffi::handle;
 use crate::ffi::mutex::lock;
 use crate::sys::*;
@@ -16,8 +16,6 @@ use std::sync::{Arc, Mutex};
 use std::time::Instant;
 
 type DeclaredRoutine = unsafe extern "system" fn(*mut CLUS_WORKER, *mut c_void) -> u32;
-
-const INVALID: Fail = Fail(Win32Code::ERROR_INVALID_PARAMETER);
 
 exported! {
     /// Starts a thread that calls the routine with the worker and the parameter. The CLUS_WORKER must be zeroed, or its
@@ -85,9 +83,7 @@ impl<'a> WorkerBlock<'a> {
     /// # Safety
     /// `worker` is null, or stays valid during the call and is changed only by these functions.
     unsafe fn new(worker: *mut CLUS_WORKER) -> Win32Result<WorkerBlock<'a>> {
-        if worker.is_null() {
-            return Err(INVALID);
-        }
+        check_not_null(worker)?;
         // SAFETY: as above; the fields have the size and alignment of the atomic types.
         unsafe {
             Ok(WorkerBlock {

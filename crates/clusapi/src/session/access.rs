@@ -1,6 +1,6 @@
 //! Access levels of handles, and how a desired access mask is granted.
 
-use crate::boundary::{Fail, Win32Result};
+use crate::boundary::{Fail, Win32Result, check_parameter};
 use crate::sys::{GENERIC_ALL, GENERIC_READ, MAXIMUM_ALLOWED};
 use client::Rights;
 use model::Win32Code;
@@ -63,9 +63,7 @@ impl DesiredAccess {
     /// Parses an access mask. Zero is undefined in WSFC and is rejected.
     pub fn from_mask(desired: u32) -> Win32Result<DesiredAccess> {
         const KNOWN: u32 = GENERIC_ALL | GENERIC_EXECUTE | GENERIC_READ | MAXIMUM_ALLOWED;
-        if desired == 0 || desired & !KNOWN != 0 {
-            return Err(Fail(Win32Code::ERROR_INVALID_PARAMETER));
-        }
+        check_parameter(desired != 0 && desired & !KNOWN == 0)?;
         let levels = [(GENERIC_ALL, Access::All), (GENERIC_EXECUTE, Access::Operate)];
         let min = levels.into_iter().find(|(bit, _)| desired & bit != 0).map_or(Access::Read, |(_, level)| level);
         let max = if desired & MAXIMUM_ALLOWED == 0 { min } else { Access::All };

@@ -4,7 +4,7 @@
 pub mod access;
 pub mod resolve;
 
-use crate::boundary::{Fail, Win32Result};
+use crate::boundary::{Fail, Win32Result, check_not_null, check_parameter};
 use crate::ffi::{handle, runtime};
 use crate::{notify, reason};
 use access::{Access, DesiredAccess};
@@ -164,7 +164,7 @@ impl Cluster {
 
     /// Fails unless both belong to one connection. Handles of different connections cannot be combined.
     pub fn check_same_connection(&self, other: &Cluster) -> Win32Result<()> {
-        if self.connection_id == other.connection_id { Ok(()) } else { Err(Fail(Win32Code::ERROR_INVALID_PARAMETER)) }
+        check_parameter(self.connection_id == other.connection_id)
     }
 }
 
@@ -314,9 +314,7 @@ pub fn cluster_of<T: ObjectHandle>(object: isize) -> Win32Result<isize> {
 /// `copy` is null or valid for writes.
 pub unsafe fn duplicate<T: ObjectHandle>(object: isize, kind: ObjectKind, copy: *mut isize) -> Win32Result<()> {
     let object = handle::get::<T>(object)?;
-    if copy.is_null() {
-        return Err(Fail(Win32Code::ERROR_INVALID_PARAMETER));
-    }
+    check_not_null(copy)?;
     object.opened().state(kind)?;
     // SAFETY: as above.
     unsafe { crate::ffi::marshal::put_required(copy, handle::insert(T::new(object.opened().clone()))) }

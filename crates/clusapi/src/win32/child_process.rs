@@ -1,7 +1,7 @@
 //! Win32 process handles, for processes started by this one ([`crate::win32::create_process`]) or opened by id. Each
 //! wraps a pidfd, which becomes readable when the process exits.
 
-use crate::boundary::{Fail, Win32Result};
+use crate::boundary::{Fail, INVALID, Win32Result};
 use crate::ffi::handle;
 use crate::ffi::marshal;
 use crate::ffi::mutex::lock;
@@ -26,9 +26,8 @@ const SIGNAL_EXIT_BASE: u32 = 128;
 exported! {
     /// Opens a process by id. Only its parent can read its exit code.
     fn quorate_OpenProcess(_access: u32, _inherits: BOOL, id: u32) -> key HANDLE {
-        let invalid = Fail(Win32Code::ERROR_INVALID_PARAMETER);
-        let pid = i32::try_from(id).ok().and_then(Pid::from_raw).ok_or(invalid)?;
-        let fd = pidfd_open(pid, PidfdFlags::empty()).map_err(|_| invalid)?;
+        let pid = i32::try_from(id).ok().and_then(Pid::from_raw).ok_or(INVALID)?;
+        let fd = pidfd_open(pid, PidfdFlags::empty()).map_err(|_| INVALID)?;
         Ok(handle::insert(Child::new(fd, pid, false, None)))
     }
 

@@ -1,10 +1,9 @@
 //! Windows command lines: one string with all arguments, split and joined by the Windows rules for quotes and
 //! backslashes.
 
-use crate::boundary::{Fail, Win32Result};
+use crate::boundary::{INVALID, Win32Result};
 use crate::ffi::marshal;
 use crate::sys::{PCWSTR, PWSTR};
-use model::Win32Code;
 use std::iter::{Peekable, repeat_n};
 use std::str::Chars;
 use std::sync::LazyLock;
@@ -23,7 +22,7 @@ exported! {
     fn quorate_CommandLineToArgvW(line: PCWSTR, count: *mut i32) -> pointer *mut PWSTR {
         let arguments = split(&marshal::read_str(line)?);
         let texts: Vec<Vec<u16>> = arguments.iter().map(|argument| marshal::to_wide(argument)).collect();
-        marshal::put_required(count, i32::try_from(texts.len()).map_err(|_| Fail(Win32Code::ERROR_INVALID_PARAMETER))?)?;
+        marshal::put_required(count, i32::try_from(texts.len()).map_err(|_| INVALID)?)?;
         allocate_argv(&texts)
     }
 }

@@ -1,7 +1,7 @@
 //! CompareString and CompareStringOrdinal. Case can be ignored in every script, and the result does not depend on the
 //! locale.
 
-use crate::boundary::{Fail, Win32Result};
+use crate::boundary::{Fail, INVALID, Win32Result};
 use crate::ffi::marshal;
 use crate::sys::*;
 use model::Win32Code;
@@ -50,7 +50,7 @@ unsafe fn read(text: PCWSTR, length: i32) -> Win32Result<String> {
             Ok(length) => (!text.is_null()).then(|| std::slice::from_raw_parts(text, length)),
         }
     };
-    units.map(String::from_utf16_lossy).ok_or(Fail(Win32Code::ERROR_INVALID_PARAMETER))
+    units.map(String::from_utf16_lossy).ok_or(INVALID)
 }
 
 fn compare(one: &str, other: &str, ignores_case: bool) -> u32 {

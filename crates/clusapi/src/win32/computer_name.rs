@@ -1,7 +1,7 @@
 //! GetComputerName and GetComputerNameEx. A program with UseNetworkName gets the name of its group, unless it asks for
 //! the physical one.
 
-use crate::boundary::{Fail, Win32Result, boolean};
+use crate::boundary::{Fail, INVALID, Win32Result, boolean};
 use crate::ffi::marshal;
 use crate::sys::{BOOL, PWSTR};
 use model::{Win32Code, fold};
@@ -32,7 +32,7 @@ pub unsafe extern "system" fn quorate_GetComputerNameExW(format: i32, buffer: PW
 /// The returned length includes the terminator only if the buffer is too small.
 unsafe fn write(name: &str, buffer: PWSTR, length: *mut u32, too_small: Win32Code) -> Win32Result<bool> {
     // SAFETY: the caller guarantees that its pointers are valid.
-    let length = unsafe { length.as_mut() }.ok_or(Fail(Win32Code::ERROR_INVALID_PARAMETER))?;
+    let length = unsafe { length.as_mut() }.ok_or(INVALID)?;
     let needed = marshal::len_u32(name.encode_utf16().count() + 1)?;
     if buffer.is_null() || *length < needed {
         *length = needed;
@@ -51,7 +51,7 @@ fn computer_name(format: i32) -> Win32Result<String> {
         DNS_HOSTNAME => of_group("_CLUSTER_NETWORK_HOSTNAME_").unwrap_or_else(label),
         DNS_DOMAIN => full().split_once('.').map_or("", |(_, domain)| domain).to_owned(),
         DNS_FULLY_QUALIFIED => full(),
-        _ => return Err(Fail(Win32Code::ERROR_INVALID_PARAMETER)),
+        _ => return Err(INVALID),
     })
 }
 

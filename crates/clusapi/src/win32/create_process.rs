@@ -2,7 +2,7 @@
 //!
 //! Only system calls are made between `fork` and `exec`, because other threads may have held any lock.
 
-use crate::boundary::{Fail, Win32Result};
+use crate::boundary::{Fail, INVALID, Win32Result};
 use crate::ffi::{handle, marshal};
 use crate::sys::*;
 use crate::win32::child_process::Child;
@@ -67,7 +67,6 @@ exported! {
         startup: *const StartupInfo,
         information: *mut ProcessInformation,
     ) -> boolean BOOL {
-        const INVALID: Fail = Fail(Win32Code::ERROR_INVALID_PARAMETER);
         let (startup, information) = (startup.as_ref().ok_or(INVALID)?, information.as_mut().ok_or(INVALID)?);
         let (application, line) = (marshal::read_opt_str(application)?, marshal::read_opt_str(command_line)?);
         let arguments = match (&line, &application) {
@@ -97,7 +96,7 @@ exported! {
 }
 
 fn to_c_string(bytes: Vec<u8>) -> Win32Result<CString> {
-    CString::new(bytes).map_err(|_| Fail(Win32Code::ERROR_INVALID_PARAMETER))
+    CString::new(bytes).map_err(|_| INVALID)
 }
 
 fn has_console() -> bool {

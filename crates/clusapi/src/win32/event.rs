@@ -1,6 +1,6 @@
 //! Win32 events, manual-reset and auto-reset.
 
-use crate::boundary::{Fail, Win32Result, set_last_error};
+use crate::boundary::{Fail, Win32Result, check_parameter, set_last_error};
 use crate::ffi::{handle, marshal};
 use crate::sys::*;
 use crate::win32::named_event::{NameGuard, open_named};
@@ -34,9 +34,7 @@ exported! {
         dwflags: CREATE_EVENT,
         _dwdesiredaccess: u32,
     ) -> key HANDLE {
-        if dwflags & !(CREATE_EVENT_MANUAL_RESET | CREATE_EVENT_INITIAL_SET) != 0 {
-            return Err(Fail(Win32Code::ERROR_INVALID_PARAMETER));
-        }
+        check_parameter(dwflags & !(CREATE_EVENT_MANUAL_RESET | CREATE_EVENT_INITIAL_SET) == 0)?;
         create(lpname, dwflags & CREATE_EVENT_MANUAL_RESET != 0, dwflags & CREATE_EVENT_INITIAL_SET != 0)
     }
 

@@ -1,7 +1,7 @@
 //! Win32 files and pipes, to the extent that cluster programs need them for writing logs and reading the output of
 //! child processes.
 
-use crate::boundary::{Fail, Win32Result, set_last_error};
+use crate::boundary::{Fail, INVALID, Win32Result, check_parameter, set_last_error};
 use crate::ffi::per_process::PerProcess;
 use crate::ffi::{handle, marshal};
 use crate::sys::*;
@@ -68,7 +68,7 @@ exported! {
         marshal::put(read, 0);
         let file = get(file, overlapped)?;
         if buffer.is_null() || size == 0 {
-            return if size == 0 { Ok(true) } else { Err(Fail(Win32Code::ERROR_INVALID_PARAMETER)) };
+            return if size == 0 { Ok(true) } else { Err(INVALID) };
         }
         let buffer = std::slice::from_raw_parts_mut(buffer.cast::<u8>(), size as usize);
         let count = rustix::io::retry_on_intr(|| rustix::io::read(&file.0, &mut *buffer)).map_err(from_errno)?;
@@ -100,7 +100,7 @@ exported! {
             0 => SeekFrom::Start(distance.cast_unsigned()),
             1 => SeekFrom::Current(distance),
             2 => SeekFrom::End(distance),
-            _ => return Err(Fail(Win32Code::ERROR_INVALID_PARAMETER)),
+            _ => return Err(INVALID),
         };
         let position = seek(&file.0, to).map_err(from_errno)?;
         marshal::put(high, (position >> 32) as i32);
@@ -125,9 +125,7 @@ exported! {
         _attributes: *const SECURITY_ATTRIBUTES,
         _size: u32,
     ) -> boolean BOOL {
-        if reading.is_null() || writing.is_null() {
-            return Err(Fail(Win32Code::ERROR_INVALID_PARAMETER));
-        }
+        check_parameter(!reading.is_null() && !writing.is_null())?;
         let (from, to) = pipe_with(PipeFlags::CLOEXEC).map_err(from_errno)?;
         for (out, end) in [(reading, from), (writing, to)] {
             out.write(std::ptr::without_provenance_mut(handle::insert(File::new(end)).cast_unsigned()));
@@ -249,7 +247,7 @@ impl Disposition {
             3 => (OFlags::empty(), false, false),
             4 => (OFlags::CREATE, false, true),
             5 => (OFlags::empty(), true, false),
-            _ => return Err(Fail(Win32Code::ERROR_INVALID_PARAMETER)),
+            _ => return Err(INVALID),
         };
         Ok(Disposition { open_flags, truncates, reports_existing })
     }

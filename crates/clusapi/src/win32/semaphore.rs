@@ -1,6 +1,6 @@
 //! Win32 semaphores, implemented on eventfd.
 
-use crate::boundary::{Fail, Win32Result};
+use crate::boundary::{Fail, INVALID, Win32Result};
 use crate::ffi::mutex::lock;
 use crate::ffi::{handle, marshal};
 use crate::sys::*;
@@ -8,8 +8,6 @@ use model::Win32Code;
 use rustix::event::{EventfdFlags, eventfd};
 use std::os::fd::{AsFd, BorrowedFd, OwnedFd};
 use std::sync::{Arc, Mutex};
-
-const INVALID: Fail = Fail(Win32Code::ERROR_INVALID_PARAMETER);
 
 exported! {
     /// Creates a semaphore. Named semaphores yield ERROR_CALL_NOT_IMPLEMENTED.

@@ -1,14 +1,13 @@
 //! The Win32 service control manager API, for resource libraries that run a service, backed by the local systemd. The
 //! related resutils functions are in [`crate::resutils::system_service`].
 
-use crate::boundary::{Fail, Win32Result};
+use crate::boundary::{Fail, Win32Result, check_not_null};
 use crate::ffi::{handle, marshal};
 use crate::resutils::system_service::{ServiceHandle, new_handle, raw_handle, wait};
 use crate::sys::*;
 use model::{Win32Code, fold};
 use systemd::{ActiveState, Service, Systemd};
 
-const INVALID: Fail = Fail(Win32Code::ERROR_INVALID_PARAMETER);
 const NOT_ACTIVE: Fail = Fail(Win32Code::ERROR_SERVICE_NOT_ACTIVE);
 
 /// SERVICE_WIN32_OWN_PROCESS
@@ -110,9 +109,7 @@ exported! {
         if size < required {
             return Err(Fail(Win32Code::ERROR_INSUFFICIENT_BUFFER));
         }
-        if place.is_null() {
-            return Err(INVALID);
-        }
+        check_not_null(place)?;
         place.cast::<ServiceStatusProcess>().write_unaligned(status_with_process(&service.0)?);
         Ok(true)
     }

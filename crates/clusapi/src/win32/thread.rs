@@ -1,7 +1,7 @@
 //! Win32 threads. ExitThread can end a thread at any point, which `std::thread` does not allow. So these are raw
 //! pthreads, and no Rust frame has a pending destructor while the program's routine runs.
 
-use crate::boundary::{Fail, Win32Result};
+use crate::boundary::{Fail, INVALID, Win32Result, check_parameter};
 use crate::ffi::mutex::lock;
 use crate::ffi::{handle, per_process};
 use crate::sys::{BOOL, CLUS_WORKER, HANDLE, SECURITY_ATTRIBUTES};
@@ -33,10 +33,8 @@ exported! {
         flags: u32,
         id: *mut u32,
     ) -> key HANDLE {
-        let routine = routine.ok_or(Fail(Win32Code::ERROR_INVALID_PARAMETER))?;
-        if flags & !(CREATE_SUSPENDED | STACK_SIZE_PARAM_IS_A_RESERVATION) != 0 {
-            return Err(Fail(Win32Code::ERROR_INVALID_PARAMETER));
-        }
+        let routine = routine.ok_or(INVALID)?;
+        check_parameter(flags & !(CREATE_SUSPENDED | STACK_SIZE_PARAM_IS_A_RESERVATION) == 0)?;
         let thread = Arc::new(Thread::new()?);
         lock(&thread.startup).is_suspended = flags & CREATE_SUSPENDED != 0;
         thread.start(Routine::Plain(routine, parameter), stack)?;

@@ -1,7 +1,7 @@
 //! Win32 timer queues and registered waits. Each timer or wait has its own thread, so a callback may block, but it must
 //! not exit its thread.
 
-use crate::boundary::{Fail, Win32Result};
+use crate::boundary::{Fail, INVALID, Win32Result};
 use crate::ffi::handle;
 use crate::ffi::marshal;
 use crate::ffi::mutex::lock;
@@ -20,7 +20,6 @@ type Callback = unsafe extern "C-unwind" fn(*mut c_void, u8);
 const WT_EXECUTEONLYONCE: u32 = 8;
 /// INVALID_HANDLE_VALUE as the completion event: block until no callback is running.
 const WAIT_FOR_CALLBACKS: isize = -1;
-const INVALID: Fail = Fail(Win32Code::ERROR_INVALID_PARAMETER);
 
 exported! {
     fn quorate_CreateTimerQueue() -> key HANDLE {

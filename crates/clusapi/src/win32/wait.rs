@@ -1,7 +1,7 @@
 //! Win32 wait functions and CloseHandle, for events, semaphores, threads, processes and the events of notification
 //! ports.
 
-use crate::boundary::{Fail, Win32Result};
+use crate::boundary::{Fail, INVALID, Win32Result, check_parameter};
 use crate::ffi::handle;
 use crate::notify::PortSignal;
 use crate::sys::*;
@@ -49,9 +49,7 @@ exported! {
         for_all: BOOL,
         milliseconds: u32,
     ) -> number WAIT_EVENT {
-        if objects.is_null() || count == 0 || count > MAXIMUM_WAIT_OBJECTS {
-            return Err(Fail(Win32Code::ERROR_INVALID_PARAMETER));
-        }
+        check_parameter(!objects.is_null() && (1..=MAXIMUM_WAIT_OBJECTS).contains(&count))?;
         let handles = std::slice::from_raw_parts(objects, count as usize);
         let objects = handles.iter().map(|object| Waitable::from_handle(*object)).collect::<Win32Result<Vec<_>>>()?;
         if for_all == 0 {
@@ -59,7 +57,7 @@ exported! {
             return Ok(first.map_or(WAIT_TIMEOUT, |index| WAIT_OBJECT_0 + index as u32));
         }
         if handles.iter().enumerate().any(|(index, object)| handles[..index].contains(object)) {
-            return Err(Fail(Win32Code::ERROR_INVALID_PARAMETER));
+            return Err(INVALID);
         }
         Ok(if wait_for_all(&objects, timeout(milliseconds))? { WAIT_OBJECT_0 } else { WAIT_TIMEOUT })
     }
@@ -141,7 +139,7 @@ impl Waitable {
     /// Rejects a thread that would wait for itself.
     fn check_not_self(&self) -> Win32Result<()> {
         match self {
-            Waitable::Thread(thread) if thread.is_current() => Err(Fail(Win32Code::ERROR_INVALID_PARAMETER)),
+            Waitable::Thread(thread) if thread.is_current() => Err(INVALID),
             _ => Ok(()),
         }
     }

@@ -2,7 +2,7 @@
 
 use super::block::{Member, MemberLayout, MemberUpdate, pointee_bytes};
 use super::range::{Range, number};
-use crate::boundary::{Fail, Win32Result};
+use crate::boundary::{Fail, INVALID, Win32Result, check_parameter};
 use crate::ffi::marshal;
 use crate::registry::value;
 use crate::registry::value_tree::ValuePath;
@@ -10,8 +10,6 @@ use crate::sys::*;
 use model::fold;
 use model::property_list::{PropertyValue, RawValue};
 use model::{Value, Win32Code};
-
-const INVALID: Fail = Fail(Win32Code::ERROR_INVALID_PARAMETER);
 
 /// A table row: a property, its location in the database and its offset in a parameter block.
 pub struct Item {
@@ -97,9 +95,7 @@ impl Item {
 
     /// Validates a value from a list. `None` means that the property is reset to its default.
     pub fn accept(&self, value: &RawValue<'_>) -> Win32Result<Option<PropertyValue>> {
-        if self.has_flag(RESUTIL_PROPITEM_READ_ONLY) || value.format() != Some(self.format) {
-            return Err(INVALID);
-        }
+        check_parameter(!self.has_flag(RESUTIL_PROPITEM_READ_ONLY) && value.format() == Some(self.format))?;
         match value.read().map_err(|_| Fail(Win32Code::ERROR_INVALID_DATA))? {
             PropertyValue::Empty(_) => Ok(None),
             value => self.check(&value).map(|()| Some(value)),
@@ -108,7 +104,7 @@ impl Item {
 
     pub fn check(&self, value: &PropertyValue) -> Win32Result<()> {
         let number = number(value, self.has_flag(RESUTIL_PROPITEM_SIGNED));
-        if number.is_none_or(|number| self.range.contains(number)) { Ok(()) } else { Err(INVALID) }
+        check_parameter(number.is_none_or(|number| self.range.contains(number)))
     }
 
     /// # Safety

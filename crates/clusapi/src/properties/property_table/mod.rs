@@ -12,7 +12,7 @@ pub mod request;
 #[cfg(test)]
 mod tests;
 
-use crate::boundary::{Fail, Win32Result};
+use crate::boundary::{Fail, Win32Result, check_parameter};
 use crate::ffi::marshal;
 use crate::properties::encoding::output_property;
 use crate::properties::list_buffer::{OutputBuffer, input_bytes, parse_input};
@@ -106,9 +106,7 @@ exported! {
         let key = key::get_with(hkeyclusterkey, KEY_QUERY_VALUE)?;
         let table = Table::read(ppropertytable)?;
         let used = *pcbbytesreturned.as_ref().ok_or(BAD_ARGUMENTS)?;
-        if used > pcboutpropertylistsize {
-            return Err(Fail(Win32Code::ERROR_INVALID_PARAMETER));
-        }
+        check_parameter(used <= pcboutpropertylistsize)?;
         // Copy the list, because the buffer will be overwritten.
         let mut list = input_bytes(poutpropertylist, used).unwrap_or_default().to_vec();
         let unknown = unknown(&table, &StoredValues::read(&key, ALL_LEVELS)?);

@@ -1,16 +1,14 @@
 //! Builds the property lists returned to callers from stored values.
 
 use super::item::{Item, Table};
-use crate::boundary::{Fail, Win32Result};
+use crate::boundary::{INVALID, Win32Result};
 use crate::ffi::marshal;
 use crate::properties::encoding::{output_property, stored_property};
 use crate::registry::value_tree::StoredValues;
-use model::Win32Code;
 use model::fold::{Folded, fold};
 use model::property_list::{ListedProperty, RawProperties, encode_property_list};
 use std::collections::BTreeSet;
 
-const INVALID: Fail = Fail(Win32Code::ERROR_INVALID_PARAMETER);
 /// Size of the property count at the start of a list.
 pub const COUNT_SIZE: usize = size_of::<u32>();
 

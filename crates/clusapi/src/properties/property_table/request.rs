@@ -2,11 +2,10 @@
 
 use super::block::MemberUpdate;
 use super::item::{Item, Table};
-use crate::boundary::{Fail, Win32Result};
+use crate::boundary::{INVALID, Win32Result};
 use crate::properties::private_properties;
 use crate::registry::value_tree::Changes;
 use crate::sys::*;
-use model::Win32Code;
 use model::property_list::{PropertyValue, RawProperty};
 
 /// Values for a table's properties. `None` is a null pointer in a block and an absent value in the database.
@@ -30,7 +29,7 @@ impl<'a> SetRequest<'a> {
                     request.known.push((item, value));
                 }
                 None if allow_unknown => request.unknown.push(property),
-                None => return Err(Fail(Win32Code::ERROR_INVALID_PARAMETER)),
+                None => return Err(INVALID),
             }
         }
         Ok(request)
