@@ -4,7 +4,7 @@
 use crate::boundary::{INVALID, Win32Result, check_not_null, check_parameter};
 use crate::ffi::{handle, marshal, runtime};
 use crate::session::access::Access;
-use crate::session::{Cluster, Node, ObjectHandle, Opened};
+use crate::session::{Cluster, Node};
 use crate::sys::*;
 use client::lifecycle::{AddWait, Course, NewCluster, Step, machine_state};
 use core::ffi::c_void;
@@ -99,8 +99,7 @@ unsafe fn add_node(
     let mut listener = unsafe { progress_listener(callback, argument) };
     let node = cluster
         .change(async |client| client.add_machine(&name, ADD_TIMEOUTS, &mut Course::new(&mut listener)).await)?;
-    let opened = Opened { cluster: Cluster::clone(&cluster), access: Access::All, id: node.id.to_string() };
-    Ok(handle::insert(Node::new(opened)))
+    Ok(cluster.new_handle::<Node>(Access::All, node.id.to_string()))
 }
 
 /// Adapts the caller's progress callback to a closure. Without a callback, the operation always continues.

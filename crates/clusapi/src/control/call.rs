@@ -1,11 +1,10 @@
 //! Dispatch of one control call: buffer handling, access checks, and the context passed to the handlers.
 
-use super::code::{Code, Codes, Support};
+use super::code::{Code, Support};
 use super::library;
 use crate::boundary::{Fail, INVALID, Win32Result, check_parameter};
 use crate::ffi::{file_time, marshal};
 use crate::objects::node;
-use crate::session::access::Access;
 use crate::session::{Cluster, map_deleted};
 use crate::sys::{ClusterNodeDown, FILETIME, HNODE};
 use client::{Client, Object, ObjectKind, Reply};
@@ -102,9 +101,10 @@ pub type RawBuffers = (*const core::ffi::c_void, u32, *mut core::ffi::c_void, u3
 
 /// The caller's input and output buffers.
 pub struct Buffers<'a> {
-    input: &'a [u8],
+    pub(super) input: &'a [u8],
     output: *mut u8,
-    capacity: u32,
+    /// Size of the output buffer in bytes.
+    pub(super) capacity: u32,
     returned: *mut u32,
 }
 
@@ -119,15 +119,6 @@ impl Buffers<'_> {
             if input.is_null() { &[] } else { unsafe { slice::from_raw_parts(input.cast(), input_bytes as usize) } };
         let capacity = if output.is_null() { 0 } else { capacity };
         Ok(Buffers { input, output: output.cast(), capacity, returned })
-    }
-
-    pub fn input(&self) -> &[u8] {
-        self.input
-    }
-
-    /// Returns the size of the output buffer in bytes.
-    pub fn capacity(&self) -> u32 {
-        self.capacity
     }
 
     /// Copies out the response of a resource library, which was given the buffer size. A null buffer queries the size
@@ -174,38 +165,36 @@ impl Buffers<'_> {
     }
 }
 
-/// The object of a control call and the access level of its handle.
+/// The object of a control call.
 pub struct Target<'a> {
+    /// The connection, with the access level of the object's handle.
     pub cluster: &'a Cluster,
-    pub access: Access,
     pub object: Object<'a>,
-    pub codes: &'static Codes,
 }
 
 impl Target<'_> {
     /// Executes a control code. A code without an object type (`CLCTL_`) applies to this object.
     pub fn control(self, host: HNODE, code: u32, buffers: Buffers<'_>) -> Win32Result<Reply> {
         let host = node::optional_id(host, self.cluster)?;
-        let code =
-            if code != 0 && code >> OBJECT_SHIFT == 0 { code | self.codes.object_type << OBJECT_SHIFT } else { code };
+        let kind = self.object.kind();
+        let code = if code != 0 && code >> OBJECT_SHIFT == 0 { code | (kind as u32) << OBJECT_SHIFT } else { code };
         if let Some(reply) = library::forward(&self, host.as_deref(), code, &buffers)? {
             return Ok(reply);
         }
-        let is_misnumbered = code == IS_CSV_FILE && matches!(self.object, Object::ResourceType(_));
-        let table = if is_misnumbered { super::RESOURCE_CODES } else { self.codes };
-        let found = table.codes.iter().find(|known| known.value == code);
+        let is_misnumbered = code == IS_CSV_FILE && kind == ObjectKind::ResourceType;
+        let found = Code::find(if is_misnumbered { ObjectKind::Resource } else { kind }, code);
         let Some((found, Support::Handler(handler))) = found.map(|found| (found, &found.support)) else {
             return Err(Fail(Win32Code::ERROR_INVALID_FUNCTION));
         };
         if found.needs_full_access() {
-            self.access.require_full()?;
+            self.cluster.access.require_full()?;
         }
         if let Some(host) = &host {
             self.check_host(host)?;
             self.check_host_supports_type(host)?;
         }
         let call = Call {
-            cluster: self.cluster.with_access(self.access),
+            cluster: self.cluster.clone(),
             object: self.object,
             code: found,
             host,

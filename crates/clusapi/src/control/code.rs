@@ -3,6 +3,7 @@
 use super::call::{Call, Output};
 use super::{affinity_rule, cluster, group, group_set, net_interface, network, node, reasons, resource, resource_type};
 use crate::boundary::Win32Result;
+use client::ObjectKind;
 
 /// A control code of one kind of object, and whether it is supported.
 pub struct Code {
@@ -56,6 +57,11 @@ pub const CODES: &[Codes] = &[
 ];
 
 impl Code {
+    /// Looks up a code in the table of a kind of object.
+    pub fn find(kind: ObjectKind, value: u32) -> Option<&'static Code> {
+        CODES.iter().find(|table| table.object_type == kind as u32)?.codes.iter().find(|code| code.value == value)
+    }
+
     /// Returns true if the cluster sends the code to resource libraries, instead of answering it.
     pub fn is_notification(&self) -> bool {
         matches!(self.support, Support::Unsupported(reasons::SENT_TO_LIBRARIES))

@@ -36,8 +36,10 @@ pub fn forward(
     code: u32,
     buffers: &Buffers<'_>,
 ) -> Win32Result<Option<Reply>> {
-    let Some(request) = request(target, host).filter(|_| target.access.require_full().is_ok()) else { return Ok(None) };
-    let (input, capacity) = (buffers.input().to_vec().into(), buffers.capacity());
+    let Some(request) = request(target, host).filter(|_| target.cluster.access.require_full().is_ok()) else {
+        return Ok(None);
+    };
+    let (input, capacity) = (buffers.input.to_vec().into(), buffers.capacity);
     let request = ControlResourceRequest { code, input, room: capacity, ..request };
     let reply = match target.cluster.query(async |client| client.control_resource(request.clone()).await) {
         Ok(reply) => reply,

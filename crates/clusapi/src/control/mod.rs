@@ -32,19 +32,7 @@ use crate::session::{Cluster, Group, GroupSet, NetInterface, Network, Node, Obje
 use crate::sys::*;
 use call::{Buffers, RawBuffers, Target};
 use client::{Object, Reply};
-use code::{CODES, Codes};
 use model::Win32Code;
-
-/// The table for each kind of object.
-const RESOURCE_CODES: &Codes = &CODES[0];
-const RESOURCE_TYPE_CODES: &Codes = &CODES[1];
-const GROUP_CODES: &Codes = &CODES[2];
-const NODE_CODES: &Codes = &CODES[3];
-const NETWORK_CODES: &Codes = &CODES[4];
-const NETINTERFACE_CODES: &Codes = &CODES[5];
-const CLUSTER_CODES: &Codes = &CODES[6];
-const GROUP_SET_CODES: &Codes = &CODES[7];
-const AFFINITY_RULE_CODES: &Codes = &CODES[8];
 
 exported! {
     fn ClusterControl | ClusterControlEx(
@@ -58,9 +46,8 @@ exported! {
         lpbytesreturned: *mut u32,
     ) -> code u32 {
         let cluster = handle::get::<Cluster>(hcluster)?;
-        let target = Target { cluster: &cluster, access: cluster.access, object: Object::Cluster, codes: CLUSTER_CODES };
         let buffers = Buffers::new((lpinbuffer, ninbuffersize, lpoutbuffer, noutbuffersize, lpbytesreturned))?;
-        target.control(hhostnode, dwcontrolcode, buffers)
+        Target { cluster: &cluster, object: Object::Cluster }.control(hhostnode, dwcontrolcode, buffers)
     }
 
     fn ClusterNodeControl | ClusterNodeControlEx(
@@ -146,10 +133,8 @@ exported! {
     ) -> code u32 {
         let cluster = handle::get::<Cluster>(hcluster)?;
         let name = marshal::read_str(affinityrulename)?;
-        let object = Object::AffinityRule(&name);
-        let target = Target { cluster: &cluster, access: cluster.access, object, codes: AFFINITY_RULE_CODES };
         let buffers = Buffers::new((lpinbuffer, cbinbuffersize, lpoutbuffer, cboutbuffersize, lpbytesreturned))?;
-        target.control(hhostnode, dwcontrolcode, buffers)
+        Target { cluster: &cluster, object: Object::AffinityRule(&name) }.control(hhostnode, dwcontrolcode, buffers)
     }
 
     fn ClusterResourceControl | ClusterResourceControlEx(
@@ -195,10 +180,8 @@ exported! {
     ) -> code u32 {
         let cluster = handle::get::<Cluster>(hcluster)?;
         let name = marshal::read_str(lpszresourcetypename)?;
-        let object = Object::ResourceType(&name);
-        let target = Target { cluster: &cluster, access: cluster.access, object, codes: RESOURCE_TYPE_CODES };
         let buffers = Buffers::new((lpinbuffer, ninbuffersize, lpoutbuffer, noutbuffersize, lpbytesreturned))?;
-        target.control(hhostnode, dwcontrolcode, buffers)
+        Target { cluster: &cluster, object: Object::ResourceType(&name) }.control(hhostnode, dwcontrolcode, buffers)
     }
 
     /// Like [`ClusterResourceTypeControl`], on behalf of the calling user.
@@ -216,53 +199,26 @@ exported! {
         let cluster = handle::get::<Cluster>(hcluster)?;
         let name = marshal::read_str(lpszresourcetypename)?;
         check_delegation(&cluster)?;
-        let object = Object::ResourceType(&name);
-        let target = Target { cluster: &cluster, access: cluster.access, object, codes: RESOURCE_TYPE_CODES };
         let buffers = Buffers::new((lpinbuffer, ninbuffersize, lpoutbuffer, noutbuffersize, lpbytesreturned))?;
-        target.control(hhostnode, dwcontrolcode, buffers)
+        Target { cluster: &cluster, object: Object::ResourceType(&name) }.control(hhostnode, dwcontrolcode, buffers)
     }
-}
-
-/// An object that has its own handle and accepts control codes.
-trait Controlled: ObjectHandle {
-    const CODES: &'static Codes;
-
-    fn object(id: &str) -> Object<'_>;
-}
-
-macro_rules! controlled {
-    ($($opened:ident: $object:ident, $codes:ident;)*) => {$(
-        impl Controlled for $opened {
-            const CODES: &'static Codes = $codes;
-
-            fn object(id: &str) -> Object<'_> {
-                Object::$object(id)
-            }
-        }
-    )*};
-}
-
-controlled! {
-    Node: Node, NODE_CODES;
-    Group: Group, GROUP_CODES;
-    Network: Network, NETWORK_CODES;
-    NetInterface: NetworkInterface, NETINTERFACE_CODES;
-    GroupSet: GroupSet, GROUP_SET_CODES;
-    Resource: Resource, RESOURCE_CODES;
 }
 
 /// Executes a control code on the object behind a handle.
 ///
 /// # Safety
 /// See [`Buffers::new`].
-unsafe fn control_object<T: Controlled>(handle: isize, host: HNODE, code: u32, raw: RawBuffers) -> Win32Result<Reply> {
+unsafe fn control_object<T: ObjectHandle>(
+    handle: isize,
+    host: HNODE,
+    code: u32,
+    raw: RawBuffers,
+) -> Win32Result<Reply> {
     let opened = handle::get::<T>(handle)?;
-    let opened = opened.opened();
-    let target =
-        Target { cluster: &opened.cluster, access: opened.access, object: T::object(&opened.id), codes: T::CODES };
     // SAFETY: as above.
     let buffers = unsafe { Buffers::new(raw) }?;
-    target.control(host, code, buffers)
+    let cluster = opened.cluster.with_access(opened.access);
+    Target { cluster: &cluster, object: opened.object() }.control(host, code, buffers)
 }
 
 /// Fails for remote connections. The service identifies callers through its local socket, so a remote call cannot act

@@ -1,11 +1,10 @@
 //! Affinity rule functions. Rules are addressed by name and have no handles.
 
-use crate::boundary::{INVALID, Win32Result};
+use crate::boundary::INVALID;
 use crate::ffi::{handle, marshal};
 use crate::session::{Cluster, Group, map_deleted};
 use crate::sys::*;
 use model::AffinityType;
-use std::sync::Arc;
 
 exported! {
     /// Creates a disabled rule without groups.
@@ -29,22 +28,16 @@ exported! {
     }
 
     fn ClusterAddGroupToAffinityRule(hcluster: HCLUSTER, rulename: PCWSTR, hgroup: HGROUP) -> code u32 {
-        let (cluster, group) = cluster_and_group(hcluster, hgroup)?;
+        let cluster = handle::get::<Cluster>(hcluster)?;
+        let group = cluster.id_of::<Group>(hgroup)?;
         let name = marshal::read_str(rulename)?;
         cluster.change(async |client| client.add_group_to_affinity_rule(&name, &group).await).map_err(map_deleted)
     }
 
     fn ClusterRemoveGroupFromAffinityRule(hcluster: HCLUSTER, rulename: PCWSTR, hgroup: HGROUP) -> code u32 {
-        let (cluster, group) = cluster_and_group(hcluster, hgroup)?;
+        let cluster = handle::get::<Cluster>(hcluster)?;
+        let group = cluster.id_of::<Group>(hgroup)?;
         let name = marshal::read_str(rulename)?;
         cluster.change(async |client| client.remove_group_from_affinity_rule(&name, &group).await)
     }
-}
-
-/// Resolves a cluster handle and the id of a group opened on the same connection.
-fn cluster_and_group(cluster: HCLUSTER, group: HGROUP) -> Win32Result<(Arc<Cluster>, String)> {
-    let cluster = handle::get::<Cluster>(cluster)?;
-    let group = handle::get::<Group>(group)?;
-    group.cluster.check_same_connection(&cluster)?;
-    Ok((cluster, group.id.clone()))
 }

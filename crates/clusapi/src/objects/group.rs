@@ -5,7 +5,7 @@ use crate::ffi::{handle, marshal};
 use crate::objects::node;
 use crate::properties::encoding;
 use crate::session::access::Access;
-use crate::session::{Cluster, Group, ObjectHandle, Opened, close, cluster_of, duplicate, open_object};
+use crate::session::{Cluster, Group, Node, close, cluster_of, duplicate, open_named};
 use crate::sys::*;
 use client::{Client, GroupView, ObjectKind, Refusal, Reply};
 use model::GroupState;
@@ -24,7 +24,7 @@ const SYNCHRONOUS_TIMEOUT: Duration = Duration::from_secs(24 * 3600);
 exported! {
     /// Opens a group by name or id.
     fn OpenClusterGroup(hcluster: HCLUSTER, lpszgroupname: PCWSTR) -> handle HGROUP {
-        open(hcluster, lpszgroupname, Access::FULL, std::ptr::null_mut())
+        open_named::<Group>(hcluster, lpszgroupname, Access::FULL, std::ptr::null_mut())
     }
 
     /// Like [`OpenClusterGroup`], with the desired access.
@@ -34,7 +34,7 @@ exported! {
         dwdesiredaccess: u32,
         lpdwgrantedaccess: *mut u32,
     ) -> handle HGROUP {
-        open(hcluster, lpszgroupname, dwdesiredaccess, lpdwgrantedaccess)
+        open_named::<Group>(hcluster, lpszgroupname, dwdesiredaccess, lpdwgrantedaccess)
     }
 
     fn CloseClusterGroup(hgroup: HGROUP) -> boolean BOOL {
@@ -47,7 +47,7 @@ exported! {
 
     /// Duplicates the handle with the same access level.
     fn ResUtilDupGroup(group: HGROUP, copy: *mut HGROUP) -> code u32 {
-        duplicate::<Group>(group, ObjectKind::Group, copy)
+        duplicate::<Group>(group, copy)
     }
 
     /// Returns whether two handles refer to the same group, even across connections.
@@ -120,7 +120,7 @@ exported! {
             return Err(INVALID);
         }
         let handles = if nodecount == 0 { &[] } else { std::slice::from_raw_parts(nodelist, nodecount as usize) };
-        let nodes = handles.iter().map(|handle| node::required_id(*handle, &group.cluster)).collect::<Win32Result<Vec<_>>>()?;
+        let nodes = handles.iter().map(|handle| group.cluster.id_of::<Node>(*handle)).collect::<Win32Result<Vec<_>>>()?;
         group.change(async |client, id| { client.set_preferred_owners(&id, &nodes).await })
     }
 
@@ -204,25 +204,12 @@ exported! {
     }
 }
 
-unsafe fn open(cluster: HCLUSTER, name: PCWSTR, desired: u32, granted: *mut u32) -> Win32Result<isize> {
-    handle::get::<Cluster>(cluster)?;
-    // SAFETY: the caller guarantees that its pointers are valid.
-    unsafe {
-        let name = marshal::read_str(name)?;
-        open_object::<Group>(cluster, desired, granted, async |client| Ok(client.group(&name).await?.id))
-    }
-}
-
 unsafe fn create(cluster: HCLUSTER, name: PCWSTR, group_type: u32) -> Win32Result<isize> {
     let cluster = handle::get::<Cluster>(cluster)?;
     // SAFETY: the caller guarantees that its pointers are valid.
     let name = unsafe { marshal::read_str(name) }?;
     let id = cluster.change(async |client| client.create_group(&name, group_type).await)?;
-    Ok(handle::insert(Group::new(Opened {
-        cluster: Cluster::clone(&cluster),
-        access: Access::All,
-        id: id.to_string(),
-    })))
+    Ok(cluster.new_handle::<Group>(Access::All, id.to_string()))
 }
 
 async fn wait_until_online(client: &Client, group: &str) -> Result<(), Refusal> {

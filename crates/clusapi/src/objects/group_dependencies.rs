@@ -2,20 +2,19 @@
 
 use crate::boundary::Win32Result;
 use crate::ffi::{handle, marshal};
-use crate::session::{Group, GroupSet, ObjectHandle};
+use crate::session::{Group, GroupSet, object_and_id};
 use crate::sys::*;
 use client::GroupDependency;
-use std::sync::Arc;
 
 exported! {
     /// Makes the first group start after the second.
     fn AddClusterGroupDependency | AddClusterGroupDependencyEx(hdependentgroup: HGROUP, hprovidergroup: HGROUP) -> code u32 {
-        let (group, provider) = group_and_provider::<Group>(hdependentgroup, hprovidergroup)?;
+        let (group, provider) = object_and_id::<Group, Group>(hdependentgroup, hprovidergroup)?;
         change(&group, GroupDependency::Add { provider })
     }
 
     fn RemoveClusterGroupDependency | RemoveClusterGroupDependencyEx(hgroup: HGROUP, hdependson: HGROUP) -> code u32 {
-        let (group, provider) = group_and_provider::<Group>(hgroup, hdependson)?;
+        let (group, provider) = object_and_id::<Group, Group>(hgroup, hdependson)?;
         change(&group, GroupDependency::Remove { provider })
     }
 
@@ -35,7 +34,7 @@ exported! {
         hdependentgroup: HGROUP,
         hprovidergroupset: HGROUPSET,
     ) -> code u32 {
-        let (group, set) = group_and_provider::<GroupSet>(hdependentgroup, hprovidergroupset)?;
+        let (group, set) = object_and_id::<Group, GroupSet>(hdependentgroup, hprovidergroupset)?;
         change(&group, GroupDependency::AddSet { set })
     }
 
@@ -43,17 +42,9 @@ exported! {
         hgroup: HGROUP,
         hdependson: HGROUPSET,
     ) -> code u32 {
-        let (group, set) = group_and_provider::<GroupSet>(hgroup, hdependson)?;
+        let (group, set) = object_and_id::<Group, GroupSet>(hgroup, hdependson)?;
         change(&group, GroupDependency::RemoveSet { set })
     }
-}
-
-/// Resolves a group handle and the id of a provider opened on the same connection.
-fn group_and_provider<Provider: ObjectHandle>(group: HGROUP, provider: isize) -> Win32Result<(Arc<Group>, String)> {
-    let group = handle::get::<Group>(group)?;
-    let provider = handle::get::<Provider>(provider)?;
-    provider.opened().cluster.check_same_connection(&group.cluster)?;
-    Ok((group, provider.opened().id.clone()))
 }
 
 fn change(group: &Group, change: GroupDependency) -> Win32Result<()> {

@@ -1,13 +1,12 @@
 //! Group set functions: membership, dependencies and enumeration.
 
-use crate::boundary::{Fail, INVALID, Win32Result, check_parameter};
+use crate::boundary::{Fail, INVALID, check_parameter};
 use crate::ffi::{handle, marshal};
 use crate::session::access::Access;
-use crate::session::{Cluster, Group, GroupSet, ObjectHandle, Opened, close, open_object};
+use crate::session::{Cluster, Group, GroupSet, close, object_and_id, open_named};
 use crate::sys::*;
-use client::{Client, Domains, ItemsQuery, ObjectKind};
+use client::{Domains, ItemsQuery, ObjectKind};
 use model::{Refusal, Win32Code};
-use std::sync::Arc;
 
 /// GetClusterFromGroupSet, which the SDK declares and the metadata does not.
 #[unsafe(no_mangle)]
@@ -20,7 +19,8 @@ exported! {
     fn CreateClusterGroupSet(hcluster: HCLUSTER, groupsetname: PCWSTR) -> handle HGROUPSET {
         let cluster = handle::get::<Cluster>(hcluster)?;
         let name = marshal::read_str(groupsetname)?;
-        create(&cluster, async |client| client.create_group_set(&name).await)
+        let id = cluster.change(async |client| client.create_group_set(&name).await)?;
+        Ok(cluster.new_handle::<GroupSet>(Access::All, id.to_string()))
     }
 
     /// Creates an empty set whose groups are assigned fault and update domains.
@@ -37,15 +37,13 @@ exported! {
         };
         let domains = Domains { fault: config.dwFaultDomains, update: config.dwUpdateDomains };
         let spare = config.bReserveSpareNode != 0;
-        create(&cluster, async |client| client.create_availability_set(&name, domains, spare).await)
+        let id = cluster.change(async |client| client.create_availability_set(&name, domains, spare).await)?;
+        Ok(cluster.new_handle::<GroupSet>(Access::All, id.to_string()))
     }
 
     /// Opens a group set by name or id.
     fn OpenClusterGroupSet(hcluster: HCLUSTER, lpszgroupsetname: PCWSTR) -> handle HGROUPSET {
-        handle::get::<Cluster>(hcluster)?;
-        let name = marshal::read_str(lpszgroupsetname)?;
-        let find = async |client: Client| Ok(client.group_set(&name).await?.id);
-        open_object::<GroupSet>(hcluster, Access::FULL, std::ptr::null_mut(), find)
+        open_named::<GroupSet>(hcluster, lpszgroupsetname, Access::FULL, std::ptr::null_mut())
     }
 
     fn CloseClusterGroupSet(hgroupset: HGROUPSET) -> boolean BOOL {
@@ -60,7 +58,7 @@ exported! {
 
     /// Adds a group, which can belong to at most one set. An availability set assigns it domains.
     fn ClusterAddGroupToGroupSet(hgroupset: HGROUPSET, hgroup: HGROUP) -> code u32 {
-        let (set, group) = set_and_group(hgroupset, hgroup)?;
+        let (set, group) = object_and_id::<GroupSet, Group>(hgroupset, hgroup)?;
         set.change(async |client, id| client.add_to_group_set(&id, &group).await)
     }
 
@@ -71,7 +69,7 @@ exported! {
         faultdomain: u32,
         updatedomain: u32,
     ) -> code u32 {
-        let (set, group) = set_and_group(hgroupset, hgroup)?;
+        let (set, group) = object_and_id::<GroupSet, Group>(hgroupset, hgroup)?;
         let domains = Domains { fault: faultdomain, update: updatedomain };
         set.change(async |client, id| client.add_to_group_set_in(&id, &group, domains).await)
     }
@@ -92,7 +90,7 @@ exported! {
         hdependentgroupset: HGROUPSET,
         hprovidergroupset: HGROUPSET,
     ) -> code u32 {
-        let (set, provider) = set_and_provider(hdependentgroupset, hprovidergroupset)?;
+        let (set, provider) = object_and_id::<GroupSet, GroupSet>(hdependentgroupset, hprovidergroupset)?;
         set.change(async |client, id| client.add_group_set_dependency(&id, &provider).await)
     }
 
@@ -100,7 +98,7 @@ exported! {
         hgroupset: HGROUPSET,
         hdependson: HGROUPSET,
     ) -> code u32 {
-        let (set, provider) = set_and_provider(hgroupset, hdependson)?;
+        let (set, provider) = object_and_id::<GroupSet, GroupSet>(hgroupset, hdependson)?;
         set.change(async |client, id| client.remove_group_set_dependency(&id, &provider).await)
     }
 
@@ -165,29 +163,4 @@ exported! {
     fn ClusterGroupSetCloseEnum(hgroupsetenum: HGROUPSETENUM) -> code u32 {
         close::<GroupSetNames>(hgroupsetenum).map(|_| ())
     }
-}
-
-fn create(
-    cluster: &Arc<Cluster>,
-    call: impl AsyncFnOnce(Client) -> Result<model::GroupSetId, Refusal>,
-) -> Win32Result<isize> {
-    let id = cluster.change(call)?;
-    let opened = Opened { cluster: Cluster::clone(cluster), access: Access::All, id: id.to_string() };
-    Ok(handle::insert(GroupSet::new(opened)))
-}
-
-/// Resolves a set handle and the id of a group opened on the same connection.
-fn set_and_group(set: HGROUPSET, group: HGROUP) -> Win32Result<(Arc<GroupSet>, String)> {
-    let set = handle::get::<GroupSet>(set)?;
-    let group = handle::get::<Group>(group)?;
-    group.cluster.check_same_connection(&set.cluster)?;
-    Ok((set, group.id.clone()))
-}
-
-/// Resolves a set handle and the id of a provider set opened on the same connection.
-fn set_and_provider(dependent: HGROUPSET, provider: HGROUPSET) -> Win32Result<(Arc<GroupSet>, String)> {
-    let dependent = handle::get::<GroupSet>(dependent)?;
-    let provider = handle::get::<GroupSet>(provider)?;
-    provider.cluster.check_same_connection(&dependent.cluster)?;
-    Ok((dependent, provider.id.clone()))
 }

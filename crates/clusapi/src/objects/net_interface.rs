@@ -4,7 +4,7 @@ use crate::boundary::{Fail, Win32Result};
 use crate::ffi::{handle, marshal};
 use crate::objects::enumeration::{self, Item, items};
 use crate::session::access::Access;
-use crate::session::{Cluster, NetInterface, close, cluster_of, open_object};
+use crate::session::{Cluster, NetInterface, close, cluster_of, open_named};
 use crate::sys::*;
 use client::NetworkInterfaceView;
 use model::Win32Code;
@@ -12,7 +12,7 @@ use model::Win32Code;
 exported! {
     /// Opens an interface by name or id.
     fn OpenClusterNetInterface(hcluster: HCLUSTER, lpszinterfacename: PCWSTR) -> handle HNETINTERFACE {
-        open(hcluster, lpszinterfacename, Access::FULL, std::ptr::null_mut())
+        open_named::<NetInterface>(hcluster, lpszinterfacename, Access::FULL, std::ptr::null_mut())
     }
 
     /// Like [`OpenClusterNetInterface`], with the desired access.
@@ -22,7 +22,7 @@ exported! {
         dwdesiredaccess: u32,
         lpdwgrantedaccess: *mut u32,
     ) -> handle HNETINTERFACE {
-        open(hcluster, lpszinterfacename, dwdesiredaccess, lpdwgrantedaccess)
+        open_named::<NetInterface>(hcluster, lpszinterfacename, dwdesiredaccess, lpdwgrantedaccess)
     }
 
     /// Returns the name of the interface that connects a node to a network, each given by name or id.
@@ -114,14 +114,4 @@ fn find_interfaces(
         Ok(found)
     })?;
     Ok(found)
-}
-
-unsafe fn open(cluster: HCLUSTER, name: PCWSTR, desired: u32, granted: *mut u32) -> Win32Result<isize> {
-    handle::get::<Cluster>(cluster)?;
-    // SAFETY: the caller guarantees that its pointers are valid.
-    unsafe {
-        let name = marshal::read_str(name)?;
-        let find = async |client: client::Client| Ok(client.network_interface(&name).await?.id);
-        open_object::<NetInterface>(cluster, desired, granted, find)
-    }
 }

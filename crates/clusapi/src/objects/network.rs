@@ -1,17 +1,16 @@
 //! Cluster network functions.
 
-use crate::boundary::Win32Result;
 use crate::ffi::{handle, marshal};
 use crate::objects::enumeration::{self, Item, check_mask, items};
 use crate::session::access::Access;
-use crate::session::{Cluster, Network, close, cluster_of, open_object};
+use crate::session::{Network, close, cluster_of, open_named};
 use crate::sys::*;
 use client::Reply;
 
 exported! {
     /// Opens a network by name or id.
     fn OpenClusterNetwork(hcluster: HCLUSTER, lpsznetworkname: PCWSTR) -> handle HNETWORK {
-        open(hcluster, lpsznetworkname, Access::FULL, std::ptr::null_mut())
+        open_named::<Network>(hcluster, lpsznetworkname, Access::FULL, std::ptr::null_mut())
     }
 
     /// Like [`OpenClusterNetwork`], with the desired access.
@@ -21,7 +20,7 @@ exported! {
         dwdesiredaccess: u32,
         lpdwgrantedaccess: *mut u32,
     ) -> handle HNETWORK {
-        open(hcluster, lpsznetworkname, dwdesiredaccess, lpdwgrantedaccess)
+        open_named::<Network>(hcluster, lpsznetworkname, dwdesiredaccess, lpdwgrantedaccess)
     }
 
     fn CloseClusterNetwork(hnetwork: HNETWORK) -> boolean BOOL {
@@ -85,14 +84,5 @@ struct NetworkItems(Vec<Item>);
 impl AsRef<[Item]> for NetworkItems {
     fn as_ref(&self) -> &[Item] {
         &self.0
-    }
-}
-
-unsafe fn open(cluster: HCLUSTER, name: PCWSTR, desired: u32, granted: *mut u32) -> Win32Result<isize> {
-    handle::get::<Cluster>(cluster)?;
-    // SAFETY: the caller guarantees that its pointers are valid.
-    unsafe {
-        let name = marshal::read_str(name)?;
-        open_object::<Network>(cluster, desired, granted, async |client| Ok(client.network(&name).await?.id))
     }
 }

@@ -148,15 +148,5 @@ unsafe fn open(cluster: HCLUSTER, name: Option<String>, desired: u32, granted: *
 
 /// Returns the id for an optional node argument, which must belong to the same connection. A null handle yields `None`.
 pub fn optional_id(node: HNODE, cluster: &Cluster) -> Win32Result<Option<String>> {
-    if node == 0 {
-        return Ok(None);
-    }
-    let node = handle::get::<Node>(node)?;
-    node.cluster.check_same_connection(cluster)?;
-    Ok(Some(node.id.clone()))
-}
-
-/// Like [`optional_id`], but a null handle is an error.
-pub fn required_id(node: HNODE, cluster: &Cluster) -> Win32Result<String> {
-    optional_id(node, cluster)?.ok_or(Fail(Win32Code::ERROR_INVALID_HANDLE))
+    if node == 0 { Ok(None) } else { cluster.id_of::<Node>(node).map(Some) }
 }

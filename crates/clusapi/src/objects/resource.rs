@@ -2,10 +2,9 @@
 
 use crate::boundary::{Fail, INVALID, Win32Result, check_not_null, check_parameter};
 use crate::ffi::{handle, marshal};
-use crate::objects::node;
 use crate::properties::encoding;
 use crate::session::access::Access;
-use crate::session::{Cluster, Group, ObjectHandle, Opened, Resource, close, cluster_of, duplicate, open_object};
+use crate::session::{Group, Node, Resource, close, cluster_of, duplicate, object_and_id, open_named};
 use crate::sys::*;
 use client::{ObjectKind, Reply};
 use model::Win32Code;
@@ -14,7 +13,7 @@ use model::flags::{OfflineResourceFlags, OnlineResourceFlags};
 exported! {
     /// Opens a resource by name or id.
     fn OpenClusterResource(hcluster: HCLUSTER, lpszresourcename: PCWSTR) -> handle HRESOURCE {
-        open(hcluster, lpszresourcename, Access::FULL, std::ptr::null_mut())
+        open_named::<Resource>(hcluster, lpszresourcename, Access::FULL, std::ptr::null_mut())
     }
 
     /// Like [`OpenClusterResource`], with the desired access.
@@ -24,7 +23,7 @@ exported! {
         dwdesiredaccess: u32,
         lpdwgrantedaccess: *mut u32,
     ) -> handle HRESOURCE {
-        open(hcluster, lpszresourcename, dwdesiredaccess, lpdwgrantedaccess)
+        open_named::<Resource>(hcluster, lpszresourcename, dwdesiredaccess, lpdwgrantedaccess)
     }
 
     fn CloseClusterResource(hresource: HRESOURCE) -> boolean BOOL {
@@ -37,7 +36,7 @@ exported! {
 
     /// Duplicates the handle with the same access level.
     fn ResUtilDupResource(group: HRESOURCE, copy: *mut HRESOURCE) -> code u32 {
-        duplicate::<Resource>(group, ObjectKind::Resource, copy)
+        duplicate::<Resource>(group, copy)
     }
 
     /// Returns whether two handles refer to the same resource, even across connections.
@@ -67,8 +66,7 @@ exported! {
         let created = group.change(async |client, id| {
             client.create_resource(&id, &name, &type_name, dwflags == separate).await
         })?;
-        let (cluster, id) = (group.cluster.clone(), created.to_string());
-        Ok(handle::insert(Resource::new(Opened { cluster, access: Access::All, id })))
+        Ok(group.cluster.new_handle::<Resource>(Access::All, created.to_string()))
     }
 
     /// Deletes a resource that is offline or failed and has no dependents. The handle must still be closed.
@@ -170,8 +168,7 @@ exported! {
 
     /// Adds a possible owner. An evicted node yields ERROR_NODE_NOT_AVAILABLE.
     fn AddClusterResourceNode | AddClusterResourceNodeEx(hresource: HRESOURCE, hnode: HNODE) -> code u32 {
-        let resource = handle::get::<Resource>(hresource)?;
-        let node = node::required_id(hnode, &resource.cluster)?;
+        let (resource, node) = object_and_id::<Resource, Node>(hresource, hnode)?;
         let added = resource.change(async |client, id| { client.add_possible_owner(&id, &node).await });
         added.map_err(|fail| match fail {
             // The node was named by a handle (errors 2, "Handle refers to a deleted object").
@@ -182,26 +179,12 @@ exported! {
 
     /// Removes a possible owner.
     fn RemoveClusterResourceNode | RemoveClusterResourceNodeEx(hresource: HRESOURCE, hnode: HNODE) -> code u32 {
-        let resource = handle::get::<Resource>(hresource)?;
-        let node = node::required_id(hnode, &resource.cluster)?;
+        let (resource, node) = object_and_id::<Resource, Node>(hresource, hnode)?;
         resource.change(async |client, id| { client.remove_possible_owner(&id, &node).await })
     }
 }
 
 fn change_group(resource: HRESOURCE, group: HGROUP) -> Win32Result<Reply> {
-    let resource = handle::get::<Resource>(resource)?;
-    let group = handle::get::<Group>(group)?;
-    group.cluster.check_same_connection(&resource.cluster)?;
-    let to = group.id.clone();
+    let (resource, to) = object_and_id::<Resource, Group>(resource, group)?;
     resource.change(async |client, id| client.change_resource_group(&id, &to).await)
-}
-
-unsafe fn open(cluster: HCLUSTER, name: PCWSTR, desired: u32, granted: *mut u32) -> Win32Result<isize> {
-    handle::get::<Cluster>(cluster)?;
-    // SAFETY: the caller guarantees that its pointers are valid.
-    unsafe {
-        let name = marshal::read_str(name)?;
-        let find = async |client: client::Client| Ok(client.resource(&name).await?.id);
-        open_object::<Resource>(cluster, desired, granted, find)
-    }
 }

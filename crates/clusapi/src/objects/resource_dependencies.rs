@@ -3,7 +3,7 @@
 use crate::boundary::{Fail, Win32Result};
 use crate::ffi::{handle, marshal};
 use crate::properties::encoding;
-use crate::session::Resource;
+use crate::session::{Resource, object_and_id};
 use crate::sys::*;
 use client::{Object, PropertyScope, PropertyView, ResourceView};
 use model::fold::{self, fold};
@@ -13,12 +13,12 @@ use std::collections::BTreeSet;
 exported! {
     /// Makes the first resource depend on the second, so that it comes online only when the second is online.
     fn AddClusterResourceDependency | AddClusterResourceDependencyEx(hresource: HRESOURCE, hdependson: HRESOURCE) -> code u32 {
-        let (resource, provider) = resource_and_provider(hresource, hdependson)?;
+        let (resource, provider) = object_and_id::<Resource, Resource>(hresource, hdependson)?;
         resource.change(async |client, id| { client.add_dependency(&id, &provider).await })
     }
 
     fn RemoveClusterResourceDependency | RemoveClusterResourceDependencyEx(hresource: HRESOURCE, hdependson: HRESOURCE) -> code u32 {
-        let (resource, provider) = resource_and_provider(hresource, hdependson)?;
+        let (resource, provider) = object_and_id::<Resource, Resource>(hresource, hdependson)?;
         resource.change(async |client, id| { client.remove_dependency(&id, &provider).await })
     }
 
@@ -45,7 +45,7 @@ exported! {
 
     /// Returns whether the first resource could be made to depend on the second. Changes nothing.
     fn CanResourceBeDependent(hresource: HRESOURCE, hresourcedependent: HRESOURCE) -> boolean BOOL {
-        let (resource, provider) = resource_and_provider(hresource, hresourcedependent)?;
+        let (resource, provider) = object_and_id::<Resource, Resource>(hresource, hresourcedependent)?;
         let all = GroupResources::load(&resource)?;
         let Ok(provider) = all.by_id(&provider) else {
             // The provider is in another group, or has been deleted.
@@ -81,14 +81,6 @@ pub fn network_name(resource: &Resource) -> Win32Result<Vec<PropertyView>> {
 /// Returns the private properties of `target`, over the connection of `resource`.
 pub fn private_properties(resource: &Resource, target: &ResourceView) -> Win32Result<Vec<PropertyView>> {
     resource.query(async |client, _| client.properties(Object::Resource(&target.id), PropertyScope::Private).await)
-}
-
-/// Resolves a resource handle and the id of a provider opened on the same connection.
-fn resource_and_provider(resource: HRESOURCE, provider: HRESOURCE) -> Win32Result<(std::sync::Arc<Resource>, String)> {
-    let resource = handle::get::<Resource>(resource)?;
-    let provider = handle::get::<Resource>(provider)?;
-    provider.cluster.check_same_connection(&resource.cluster)?;
-    Ok((resource, provider.id.clone()))
 }
 
 /// Returns the names of a resource's direct providers.

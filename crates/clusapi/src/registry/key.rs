@@ -78,23 +78,23 @@ exported! {
     }
 
     fn GetClusterNodeKey(hnode: HNODE, samdesired: u32) -> key HKEY {
-        open_object_key(&*handle::get::<Node>(hnode)?, "Nodes", samdesired)
+        open_object_key::<Node>(hnode, "Nodes", samdesired)
     }
 
     fn GetClusterGroupKey(hgroup: HGROUP, samdesired: u32) -> key HKEY {
-        open_object_key(&*handle::get::<Group>(hgroup)?, "Groups", samdesired)
+        open_object_key::<Group>(hgroup, "Groups", samdesired)
     }
 
     fn GetClusterResourceKey(hresource: HRESOURCE, samdesired: u32) -> key HKEY {
-        open_object_key(&*handle::get::<Resource>(hresource)?, "Resources", samdesired)
+        open_object_key::<Resource>(hresource, "Resources", samdesired)
     }
 
     fn GetClusterNetworkKey(hnetwork: HNETWORK, samdesired: u32) -> key HKEY {
-        open_object_key(&*handle::get::<Network>(hnetwork)?, "Networks", samdesired)
+        open_object_key::<Network>(hnetwork, "Networks", samdesired)
     }
 
     fn GetClusterNetInterfaceKey(hnetinterface: HNETINTERFACE, samdesired: u32) -> key HKEY {
-        open_object_key(&*handle::get::<NetInterface>(hnetinterface)?, "NetworkInterfaces", samdesired)
+        open_object_key::<NetInterface>(hnetinterface, "NetworkInterfaces", samdesired)
     }
 
     fn GetClusterResourceTypeKey(hcluster: HCLUSTER, lpsztypename: PCWSTR, samdesired: u32) -> key HKEY {
@@ -209,8 +209,8 @@ exported! {
     }
 }
 
-fn open_object_key<T: ObjectHandle>(object: &T, class: &str, desired: u32) -> Win32Result<isize> {
-    let object = object.opened();
+fn open_object_key<T: ObjectHandle>(object: isize, class: &str, desired: u32) -> Win32Result<isize> {
+    let object = handle::get::<T>(object)?;
     let cluster = object.cluster.with_access(object.access);
     match open(cluster, join(class, &object.id), desired) {
         Err(Fail(Win32Code::ERROR_FILE_NOT_FOUND)) => Err(map_deleted(Fail(match class {

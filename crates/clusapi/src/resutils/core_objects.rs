@@ -50,8 +50,7 @@ exported! {
     fn ResUtilGetCoreGroup(hcluster: HCLUSTER) -> handle HGROUP {
         let cluster = handle::get::<Cluster>(hcluster)?;
         let access = cluster.grant(Access::FULL)?;
-        let id = core_group(&cluster)?.id;
-        Ok(handle::insert(Group::new(Opened { cluster: Cluster::clone(&cluster), access, id })))
+        Ok(cluster.new_handle::<Group>(access, core_group(&cluster)?.id))
     }
 }
 
@@ -100,7 +99,7 @@ unsafe fn put_handle(cluster: &Cluster, access: Access, id: Option<String>, out:
     if out.is_null() {
         return;
     }
-    let opened = id.map(|id| Resource::new(Opened { cluster: cluster.clone(), access, id }));
+    let handle = id.map_or(0, |id| cluster.new_handle::<Resource>(access, id));
     // SAFETY: as above.
-    unsafe { marshal::put(out, opened.map_or(0, handle::insert)) };
+    unsafe { marshal::put(out, handle) };
 }

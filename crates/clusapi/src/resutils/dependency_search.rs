@@ -201,7 +201,7 @@ fn open(
 ) -> Win32Result<HRESOURCE> {
     let access = resource.cluster.grant(desired)?;
     let id = find_provider(resource, recursive, is_match)?.ok_or(NOT_FOUND)?.id;
-    Ok(handle::insert(Resource::new(Opened { cluster: resource.cluster.clone(), access, id })))
+    Ok(resource.cluster.new_handle::<Resource>(access, id))
 }
 
 unsafe fn open_by_type(resource: &Resource, name: PCWSTR, recursive: bool, desired: u32) -> Win32Result<HRESOURCE> {

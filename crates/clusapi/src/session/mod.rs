@@ -5,13 +5,15 @@ pub mod access;
 pub mod resolve;
 
 use crate::boundary::{Fail, Win32Result, check_not_null, check_parameter};
-use crate::ffi::{handle, runtime};
+use crate::ffi::{handle, marshal, runtime};
+use crate::sys::PCWSTR;
 use crate::{notify, reason};
 use access::{Access, DesiredAccess};
-use client::{Client, Endpoint, ObjectKind, Rights, StateView};
+use client::{Client, Endpoint, Object, ObjectKind, Rights, StateView};
 use model::{Refusal, Win32Code};
 use resolve::connect_to;
 use std::marker::PhantomData;
+use std::ops::Deref;
 use std::pin::pin;
 use std::sync::Arc;
 use std::sync::atomic::{AtomicU64, AtomicUsize, Ordering};
@@ -166,6 +168,18 @@ impl Cluster {
     pub fn check_same_connection(&self, other: &Cluster) -> Win32Result<()> {
         check_parameter(self.connection_id == other.connection_id)
     }
+
+    /// Returns the id of the object behind a handle, which must belong to this connection.
+    pub fn id_of<T: ObjectHandle>(&self, object: isize) -> Win32Result<String> {
+        let object = handle::get::<T>(object)?;
+        self.check_same_connection(&object.cluster)?;
+        Ok(object.id.clone())
+    }
+
+    /// Returns a new handle for an object of this cluster.
+    pub fn new_handle<T: ObjectHandle>(&self, access: Access, id: String) -> isize {
+        handle::insert(T::new(Opened { cluster: self.clone(), access, id }))
+    }
 }
 
 /// An opened cluster object, such as a node, group or resource: its connection and its id.
@@ -239,27 +253,34 @@ pub fn map_deleted(Fail(code): Fail) -> Fail {
 }
 
 /// The object behind an object handle. Each kind has its own type, so that kinds cannot be confused.
-pub trait ObjectHandle: Send + Sync + Sized + 'static {
-    fn opened(&self) -> &Opened;
+pub trait ObjectHandle: Deref<Target = Opened> + Send + Sync + Sized + 'static {
     fn new(opened: Opened) -> Self;
+    fn object(&self) -> Object<'_>;
+    /// Looks up the id of an object of this kind, given by name or id.
+    fn find_id(client: &Client, name: &str) -> impl Future<Output = Result<String, Refusal>>;
 }
 
+/// Defines each kind from its variant of [`Object`] and the method of [`Client`] that looks it up.
 macro_rules! object_handles {
-    ($($(#[$doc:meta])* $name:ident)*) => {$(
+    ($($(#[$doc:meta])* $name:ident: $object:ident, $find:ident;)*) => {$(
         $(#[$doc])*
         pub struct $name(Opened);
 
         impl ObjectHandle for $name {
-            fn opened(&self) -> &Opened {
-                &self.0
-            }
-
             fn new(opened: Opened) -> $name {
                 $name(opened)
             }
+
+            fn object(&self) -> Object<'_> {
+                Object::$object(&self.id)
+            }
+
+            async fn find_id(client: &Client, name: &str) -> Result<String, Refusal> {
+                Ok(client.$find(name).await?.id.to_string())
+            }
         }
 
-        impl std::ops::Deref for $name {
+        impl Deref for $name {
             type Target = Opened;
 
             fn deref(&self) -> &Opened {
@@ -271,17 +292,17 @@ macro_rules! object_handles {
 
 object_handles! {
     /// The object behind an HNODE.
-    Node
+    Node: Node, node;
     /// The object behind an HGROUP.
-    Group
+    Group: Group, group;
     /// The object behind an HGROUPSET.
-    GroupSet
+    GroupSet: GroupSet, group_set;
     /// The object behind an HRESOURCE.
-    Resource
+    Resource: Resource, resource;
     /// The object behind an HNETWORK.
-    Network
+    Network: Network, network;
     /// The object behind an HNETINTERFACE.
-    NetInterface
+    NetInterface: NetworkInterface, network_interface;
 }
 
 /// Opens a cluster object whose id `find` looks up.
@@ -298,26 +319,53 @@ pub unsafe fn open_object<T: ObjectHandle>(
     let access = cluster.grant(desired)?;
     let id = cluster.query(find)?;
     // SAFETY: as above.
-    unsafe { crate::ffi::marshal::put(granted, access.mask()) };
-    Ok(handle::insert(T::new(Opened { cluster: Cluster::clone(&cluster), access, id })))
+    unsafe { marshal::put(granted, access.mask()) };
+    Ok(cluster.new_handle::<T>(access, id))
+}
+
+/// Opens a cluster object by name or id.
+///
+/// # Safety
+/// `name` is null or NUL-terminated, and `granted` is null or valid for writes.
+pub unsafe fn open_named<T: ObjectHandle>(
+    cluster: isize,
+    name: PCWSTR,
+    desired: u32,
+    granted: *mut u32,
+) -> Win32Result<isize> {
+    handle::get::<Cluster>(cluster)?;
+    // SAFETY: as above.
+    unsafe {
+        let name = marshal::read_str(name)?;
+        open_object::<T>(cluster, desired, granted, async |client| T::find_id(&client, &name).await)
+    }
+}
+
+/// Resolves the handle of an object, and the id of another object that was opened on the same connection.
+pub fn object_and_id<T: ObjectHandle, Other: ObjectHandle>(
+    object: isize,
+    other: isize,
+) -> Win32Result<(Arc<T>, String)> {
+    let object = handle::get::<T>(object)?;
+    let id = object.cluster.id_of::<Other>(other)?;
+    Ok((object, id))
 }
 
 /// Returns a new handle for the cluster that an object was opened from.
 pub fn cluster_of<T: ObjectHandle>(object: isize) -> Win32Result<isize> {
-    let object = handle::get::<T>(object)?;
-    Ok(handle::insert(object.opened().cluster.clone()))
+    Ok(handle::insert(handle::get::<T>(object)?.cluster.clone()))
 }
 
 /// Duplicates the handle of an object that still exists, with the same access level.
 ///
 /// # Safety
 /// `copy` is null or valid for writes.
-pub unsafe fn duplicate<T: ObjectHandle>(object: isize, kind: ObjectKind, copy: *mut isize) -> Win32Result<()> {
+pub unsafe fn duplicate<T: ObjectHandle>(object: isize, copy: *mut isize) -> Win32Result<()> {
     let object = handle::get::<T>(object)?;
     check_not_null(copy)?;
-    object.opened().state(kind)?;
+    object.state(object.object().kind())?;
     // SAFETY: as above.
-    unsafe { crate::ffi::marshal::put_required(copy, handle::insert(T::new(object.opened().clone()))) }
+    unsafe { marshal::put_required(copy, handle::insert(T::new(Opened::clone(&object)))) }
 }
 
 /// A temporary handle for a callback. It is closed on drop, and the callback may close it earlier.
