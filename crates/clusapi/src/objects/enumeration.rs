@@ -7,6 +7,7 @@ use crate::objects::resource_dependencies;
 use crate::session::{Cluster, Group, Node, Resource, close};
 use crate::sys::*;
 use model::Win32Code;
+use std::marker::PhantomData;
 
 /// The type and name of an enumerated object.
 pub struct Item {
@@ -14,38 +15,26 @@ pub struct Item {
     name: String,
 }
 
-pub fn items(kind: i32, names: Vec<String>) -> impl Iterator<Item = Item> {
+impl From<ListedObject> for Item {
+    fn from(listed: ListedObject) -> Item {
+        Item { kind: listed.kind, name: listed.name }
+    }
+}
+
+pub fn items(kind: i32, names: impl IntoIterator<Item = String>) -> impl Iterator<Item = Item> {
     names.into_iter().map(move |name| Item { kind: kind.cast_unsigned(), name })
 }
 
-fn names(found: Vec<ListedObject>) -> Vec<Item> {
-    found.into_iter().map(|listed| Item { kind: listed.kind, name: listed.name }).collect()
-}
+/// The object behind an enumeration handle. `T` is the kind of object that it belongs to, such as [`Group`] for an
+/// HGROUPENUM, so that kinds cannot be confused.
+pub struct Enumeration<T>(Vec<Item>, PhantomData<fn() -> T>);
 
-macro_rules! enumerations {
-    ($($(#[$doc:meta])* $kind:ident)*) => {$(
-        $(#[$doc])*
-        struct $kind(Vec<Item>);
+/// The kind of an HRESTYPEENUM. Resource types have no handles.
+struct ResourceType;
 
-        impl AsRef<[Item]> for $kind {
-            fn as_ref(&self) -> &[Item] {
-                &self.0
-            }
-        }
-    )*};
-}
-
-enumerations! {
-    /// The object behind an HCLUSENUM.
-    ClusterItems
-    /// The object behind an HNODEENUM.
-    NodeItems
-    /// The object behind an HGROUPENUM.
-    GroupItems
-    /// The object behind an HRESENUM.
-    ResourceItems
-    /// The object behind an HRESTYPEENUM.
-    ResourceTypeItems
+/// Returns the handle of a new enumeration.
+pub fn insert<T: 'static>(items: impl IntoIterator<Item = impl Into<Item>>) -> isize {
+    handle::insert(Enumeration::<T>(items.into_iter().map(Into::into).collect(), PhantomData))
 }
 
 exported! {
@@ -55,19 +44,19 @@ exported! {
         let cluster = handle::get::<Cluster>(hcluster)?;
         listing::check_cluster_mask(dwtype)?;
         let found = cluster.query(async |client| { listing::cluster_objects(&client, dwtype).await })?;
-        Ok(handle::insert(ClusterItems(names(found))))
+        Ok(insert::<Cluster>(found))
     }
 
     fn ClusterGetEnumCount(henum: HCLUSENUM) -> count u32 {
-        count::<ClusterItems>(henum)
+        count::<Cluster>(henum)
     }
 
     fn ClusterEnum(henum: HCLUSENUM, dwindex: u32, lpdwtype: *mut u32, lpszname: PWSTR, lpcchname: *mut u32) -> code u32 {
-        write_item::<ClusterItems>(henum, dwindex, lpdwtype, lpszname, lpcchname)
+        write_item::<Cluster>(henum, dwindex, lpdwtype, lpszname, lpcchname)
     }
 
     fn ClusterCloseEnum(henum: HCLUSENUM) -> code u32 {
-        close::<ClusterItems>(henum).map(|_| ())
+        close::<Enumeration<Cluster>>(henum).map(|_| ())
     }
 
     /// Enumerates the node's interfaces, the groups it owns and the groups that prefer it.
@@ -75,11 +64,11 @@ exported! {
         let node = handle::get::<Node>(hnode)?;
         check_mask(dwtype, listing::NODE_MASK)?;
         let found = node.query(async |client, id| { listing::node_objects(&client, &id, dwtype).await })?;
-        Ok(handle::insert(NodeItems(names(found))))
+        Ok(insert::<Node>(found))
     }
 
     fn ClusterNodeGetEnumCount(hnodeenum: HNODEENUM) -> count u32 {
-        count::<NodeItems>(hnodeenum)
+        count::<Node>(hnodeenum)
     }
 
     fn ClusterNodeEnum(
@@ -89,11 +78,11 @@ exported! {
         lpszname: PWSTR,
         lpcchname: *mut u32,
     ) -> code u32 {
-        write_item::<NodeItems>(hnodeenum, dwindex, lpdwtype, lpszname, lpcchname)
+        write_item::<Node>(hnodeenum, dwindex, lpdwtype, lpszname, lpcchname)
     }
 
     fn ClusterNodeCloseEnum(hnodeenum: HNODEENUM) -> code u32 {
-        close::<NodeItems>(hnodeenum).map(|_| ())
+        close::<Enumeration<Node>>(hnodeenum).map(|_| ())
     }
 
     /// Enumerates the group's resources and its preferred owners, in order of preference.
@@ -103,12 +92,11 @@ exported! {
         let view = group.query(async |client, id| { client.group(&id).await })?;
         let resources = items(CLUSTER_GROUP_ENUM_CONTAINS, view.resources);
         let nodes = items(CLUSTER_GROUP_ENUM_NODES, view.preferred_owners);
-        let selected = resources.chain(nodes).filter(|item| dwtype & item.kind != 0);
-        Ok(handle::insert(GroupItems(selected.collect())))
+        Ok(insert::<Group>(resources.chain(nodes).filter(|item| dwtype & item.kind != 0)))
     }
 
     fn ClusterGroupGetEnumCount(hgroupenum: HGROUPENUM) -> count u32 {
-        count::<GroupItems>(hgroupenum)
+        count::<Group>(hgroupenum)
     }
 
     fn ClusterGroupEnum(
@@ -118,11 +106,11 @@ exported! {
         lpszresourcename: PWSTR,
         lpcchname: *mut u32,
     ) -> code u32 {
-        write_item::<GroupItems>(hgroupenum, dwindex, lpdwtype, lpszresourcename, lpcchname)
+        write_item::<Group>(hgroupenum, dwindex, lpdwtype, lpszresourcename, lpcchname)
     }
 
     fn ClusterGroupCloseEnum(hgroupenum: HGROUPENUM) -> code u32 {
-        close::<GroupItems>(hgroupenum).map(|_| ())
+        close::<Enumeration<Group>>(hgroupenum).map(|_| ())
     }
 
     /// Enumerates the resource's providers, dependents and possible owners.
@@ -141,11 +129,11 @@ exported! {
             let view = resource.query(async |client, id| { client.resource(&id).await })?;
             found.extend(items(CLUSTER_RESOURCE_ENUM_NODES, view.possible_owners));
         }
-        Ok(handle::insert(ResourceItems(found)))
+        Ok(insert::<Resource>(found))
     }
 
     fn ClusterResourceGetEnumCount(hresenum: HRESENUM) -> count u32 {
-        count::<ResourceItems>(hresenum)
+        count::<Resource>(hresenum)
     }
 
     fn ClusterResourceEnum(
@@ -155,11 +143,11 @@ exported! {
         lpszname: PWSTR,
         lpcchname: *mut u32,
     ) -> code u32 {
-        write_item::<ResourceItems>(hresenum, dwindex, lpdwtype, lpszname, lpcchname)
+        write_item::<Resource>(hresenum, dwindex, lpdwtype, lpszname, lpcchname)
     }
 
     fn ClusterResourceCloseEnum(hresenum: HRESENUM) -> code u32 {
-        close::<ResourceItems>(hresenum).map(|_| ())
+        close::<Enumeration<Resource>>(hresenum).map(|_| ())
     }
 
     /// Enumerates the nodes that support the type and the resources of the type.
@@ -170,12 +158,11 @@ exported! {
         let view = cluster.query(async |client| { client.resource_type(&name).await })?;
         let nodes = items(CLUSTER_RESOURCE_TYPE_ENUM_NODES, view.possible_owners);
         let resources = items(CLUSTER_RESOURCE_TYPE_ENUM_RESOURCES, view.resources);
-        let selected = nodes.chain(resources).filter(|item| dwtype & item.kind != 0);
-        Ok(handle::insert(ResourceTypeItems(selected.collect())))
+        Ok(insert::<ResourceType>(nodes.chain(resources).filter(|item| dwtype & item.kind != 0)))
     }
 
     fn ClusterResourceTypeGetEnumCount(hrestypeenum: HRESTYPEENUM) -> count u32 {
-        count::<ResourceTypeItems>(hrestypeenum)
+        count::<ResourceType>(hrestypeenum)
     }
 
     fn ClusterResourceTypeEnum(
@@ -185,11 +172,11 @@ exported! {
         lpszname: PWSTR,
         lpcchname: *mut u32,
     ) -> code u32 {
-        write_item::<ResourceTypeItems>(hrestypeenum, dwindex, lpdwtype, lpszname, lpcchname)
+        write_item::<ResourceType>(hrestypeenum, dwindex, lpdwtype, lpszname, lpcchname)
     }
 
     fn ClusterResourceTypeCloseEnum(hrestypeenum: HRESTYPEENUM) -> code u32 {
-        close::<ResourceTypeItems>(hrestypeenum).map(|_| ())
+        close::<Enumeration<ResourceType>>(hrestypeenum).map(|_| ())
     }
 }
 
@@ -202,24 +189,23 @@ pub fn has_bit(mask: u32, kind: i32) -> bool {
     mask & kind.cast_unsigned() != 0
 }
 
-pub fn count<T: AsRef<[Item]> + Send + Sync + 'static>(enumeration: isize) -> Win32Result<u32> {
-    marshal::len_u32(handle::get::<T>(enumeration)?.as_ref().as_ref().len())
+pub fn count<T: 'static>(enumeration: isize) -> Win32Result<u32> {
+    marshal::len_u32(handle::get::<Enumeration<T>>(enumeration)?.0.len())
 }
 
 /// Writes out the item at `index`.
 ///
 /// # Safety
 /// Each pointer is null or valid.
-pub unsafe fn write_item<T: AsRef<[Item]> + Send + Sync + 'static>(
+pub unsafe fn write_item<T: 'static>(
     enumeration: isize,
     index: u32,
     kind: *mut u32,
     name: PWSTR,
     length: *mut u32,
 ) -> Win32Result<()> {
-    let enumeration = handle::get::<T>(enumeration)?;
-    let item = enumeration.as_ref().as_ref().get(index as usize);
-    let item = item.ok_or(Fail(Win32Code::ERROR_NO_MORE_ITEMS))?;
+    let enumeration = handle::get::<Enumeration<T>>(enumeration)?;
+    let item = enumeration.0.get(index as usize).ok_or(Fail(Win32Code::ERROR_NO_MORE_ITEMS))?;
     // SAFETY: the caller guarantees that its pointers are valid.
     unsafe {
         marshal::put(kind, item.kind);

@@ -22,30 +22,18 @@ struct ClusterItems(Vec<ListedObject>);
 /// The object behind an HNODEENUMEX.
 struct NodeItems(Vec<ListedObject>);
 
-struct GroupItem {
-    id: String,
-    name: String,
-    state: i32,
-    owner: String,
-    flags: u32,
+/// A group or resource with its encoded lists of writable and read-only properties.
+struct ItemWithProperties {
+    view: ItemView,
     common: Arc<[u8]>,
     read_only: Arc<[u8]>,
 }
 
 /// The object behind an HGROUPENUMEX.
-struct GroupItems(Vec<GroupItem>);
-
-struct ResourceItem {
-    id: String,
-    name: String,
-    group: String,
-    group_id: String,
-    common: Arc<[u8]>,
-    read_only: Arc<[u8]>,
-}
+struct GroupItems(Vec<ItemWithProperties>);
 
 /// The object behind an HRESENUMEX.
-struct ResourceItems(Vec<ResourceItem>);
+struct ResourceItems(Vec<ItemWithProperties>);
 
 exported! {
     /// Like ClusterOpenEnum. `poptions` must be null.
@@ -104,16 +92,7 @@ exported! {
     ) -> handle HGROUPENUMEX {
         let cluster = handle::get::<Cluster>(hcluster)?;
         let requested = RequestedProperties::read(lpszproperties, cbproperties, lpszroproperties, cbroproperties, dwflags)?;
-        let items = requested.list(&cluster, ObjectKind::Group, |group, common, read_only| GroupItem {
-            id: group.id,
-            name: group.name,
-            state: group.state,
-            owner: group.owner,
-            flags: if group.core { CORE } else { 0 },
-            common,
-            read_only,
-        })?;
-        Ok(handle::insert(GroupItems(items)))
+        Ok(handle::insert(GroupItems(requested.list(&cluster, ObjectKind::Group)?)))
     }
 
     fn ClusterGroupGetEnumCountEx(hgroupenumex: HGROUPENUMEX) -> count u32 {
@@ -129,7 +108,7 @@ exported! {
         let items = handle::get::<GroupItems>(hgroupenumex)?;
         let item = items.0.get(dwindex as usize).ok_or(Fail(Win32Code::ERROR_NO_MORE_ITEMS))?;
         let mut writer = ItemWriter::<CLUSTER_GROUP_ENUM_ITEM>::new();
-        let parts = [writer.text(&item.id), writer.text(&item.name), writer.text(&item.owner)];
+        let parts = [&item.view.id, &item.view.name, &item.view.owner].map(|part| writer.text(part));
         let lists = [writer.bytes(&item.common), writer.bytes(&item.read_only)];
         writer.write(pitem, cbitem, |pointer| CLUSTER_GROUP_ENUM_ITEM {
             dwVersion: 1,
@@ -137,10 +116,10 @@ exported! {
             lpszId: pointer(parts[0]).cast(),
             cbName: parts[1].size,
             lpszName: pointer(parts[1]).cast(),
-            state: item.state,
+            state: item.view.state,
             cbOwnerNode: parts[2].size,
             lpszOwnerNode: pointer(parts[2]).cast(),
-            dwFlags: item.flags,
+            dwFlags: if item.view.core { CORE } else { 0 },
             cbProperties: lists[0].size,
             pProperties: pointer(lists[0]).cast(),
             cbRoProperties: lists[1].size,
@@ -163,11 +142,7 @@ exported! {
     ) -> handle HRESENUMEX {
         let cluster = handle::get::<Cluster>(hcluster)?;
         let requested = RequestedProperties::read(lpszproperties, cbproperties, lpszroproperties, cbroproperties, dwflags)?;
-        let items = requested.list(&cluster, ObjectKind::Resource, |resource, common, read_only| {
-            let ItemView { id, name, group, group_id, .. } = resource;
-            ResourceItem { id, name, group, group_id, common, read_only }
-        })?;
-        Ok(handle::insert(ResourceItems(items)))
+        Ok(handle::insert(ResourceItems(requested.list(&cluster, ObjectKind::Resource)?)))
     }
 
     fn ClusterResourceGetEnumCountEx(hresourceenumex: HRESENUMEX) -> count u32 {
@@ -183,7 +158,8 @@ exported! {
         let items = handle::get::<ResourceItems>(hresourceenumex)?;
         let item = items.0.get(dwindex as usize).ok_or(Fail(Win32Code::ERROR_NO_MORE_ITEMS))?;
         let mut writer = ItemWriter::<CLUSTER_RESOURCE_ENUM_ITEM>::new();
-        let parts = [&item.id, &item.name, &item.group, &item.group_id].map(|part| writer.text(part));
+        let ItemView { id, name, group, group_id, .. } = &item.view;
+        let parts = [id, name, group, group_id].map(|part| writer.text(part));
         let lists = [writer.bytes(&item.common), writer.bytes(&item.read_only)];
         writer.write(pitem, cbitem, |pointer| CLUSTER_RESOURCE_ENUM_ITEM {
             dwVersion: 1,
@@ -231,12 +207,7 @@ impl RequestedProperties {
 
     /// Lists all objects of a kind with the requested property lists. Properties that the kind does not have are
     /// omitted.
-    fn list<T>(
-        &self,
-        cluster: &Cluster,
-        kind: ObjectKind,
-        build: impl Fn(ItemView, Arc<[u8]>, Arc<[u8]>) -> T,
-    ) -> Win32Result<Vec<T>> {
+    fn list(&self, cluster: &Cluster, kind: ObjectKind) -> Win32Result<Vec<ItemWithProperties>> {
         let query = ItemsQuery {
             kinds: vec![kind],
             facts: true,
@@ -247,11 +218,12 @@ impl RequestedProperties {
         let listed = cluster.query(async |client| client.items(&query).await)?;
         let mut writable = ListEncoder::new(kind, PropertyScope::Common, &listed.properties);
         let mut read_only = ListEncoder::new(kind, PropertyScope::Common, &listed.read_only_properties);
-        let row = |mut item: ItemView| {
-            let read_only_values = item.values.split_off(listed.properties.len());
-            let common = if self.writable.is_empty() { Arc::default() } else { writable.list(take(&mut item.values)) };
-            let facts = if self.read_only.is_empty() { Arc::default() } else { read_only.list(read_only_values) };
-            build(item, common, facts)
+        let row = |mut view: ItemView| {
+            let mut values = take(&mut view.values);
+            let read_only_values = values.split_off(listed.properties.len());
+            let common = if self.writable.is_empty() { Arc::default() } else { writable.list(values) };
+            let read_only = if self.read_only.is_empty() { Arc::default() } else { read_only.list(read_only_values) };
+            ItemWithProperties { view, common, read_only }
         };
         Ok(listed.items.into_iter().map(row).collect())
     }

@@ -1,7 +1,8 @@
 //! Group set functions: membership, dependencies and enumeration.
 
-use crate::boundary::{Fail, INVALID, check_parameter};
+use crate::boundary::{INVALID, check_parameter};
 use crate::ffi::{handle, marshal};
+use crate::objects::enumeration::{self, Enumeration, items};
 use crate::session::access::Access;
 use crate::session::{Cluster, Group, GroupSet, close, object_and_id, open_named};
 use crate::sys::*;
@@ -136,31 +137,24 @@ exported! {
         let (cluster, provider) = (marshal::read_str(lpremoteclustername)?, marshal::read_str(lpremotegroupsetname)?);
         set.change(async |client, id| client.remove_remote_dependency(&id, &cluster, &provider).await)
     }
-}
 
-/// The object behind an HGROUPSETENUM.
-struct GroupSetNames(Vec<String>);
-
-exported! {
-    /// Enumerates all group sets.
+    /// Enumerates all group sets. The items have no type.
     fn ClusterGroupSetOpenEnum(hcluster: HCLUSTER) -> handle HGROUPSETENUM {
         let cluster = handle::get::<Cluster>(hcluster)?;
         let query = ItemsQuery { kinds: vec![ObjectKind::GroupSet], ..ItemsQuery::default() };
         let sets = cluster.query(async |client| client.items(&query).await)?.items;
-        Ok(handle::insert(GroupSetNames(sets.into_iter().map(|set| set.name).collect())))
+        Ok(enumeration::insert::<GroupSet>(items(0, sets.into_iter().map(|set| set.name))))
     }
 
     fn ClusterGroupSetGetEnumCount(hgroupsetenum: HGROUPSETENUM) -> count u32 {
-        marshal::len_u32(handle::get::<GroupSetNames>(hgroupsetenum)?.0.len())
+        enumeration::count::<GroupSet>(hgroupsetenum)
     }
 
     fn ClusterGroupSetEnum(hgroupsetenum: HGROUPSETENUM, dwindex: u32, lpszname: PWSTR, lpcchname: *mut u32) -> code u32 {
-        let names = handle::get::<GroupSetNames>(hgroupsetenum)?;
-        let name = names.0.get(dwindex as usize).ok_or(Fail(Win32Code::ERROR_NO_MORE_ITEMS))?;
-        marshal::write_str(name, lpszname, lpcchname)
+        enumeration::write_item::<GroupSet>(hgroupsetenum, dwindex, std::ptr::null_mut(), lpszname, lpcchname)
     }
 
     fn ClusterGroupSetCloseEnum(hgroupsetenum: HGROUPSETENUM) -> code u32 {
-        close::<GroupSetNames>(hgroupsetenum).map(|_| ())
+        close::<Enumeration<GroupSet>>(hgroupsetenum).map(|_| ())
     }
 }

@@ -2,7 +2,7 @@
 
 use crate::boundary::{Fail, Win32Result};
 use crate::ffi::{handle, marshal};
-use crate::objects::enumeration::{self, Item, items};
+use crate::objects::enumeration::{self, Enumeration, items};
 use crate::session::access::Access;
 use crate::session::{Cluster, NetInterface, close, cluster_of, open_named};
 use crate::sys::*;
@@ -64,8 +64,8 @@ exported! {
         let cluster = handle::get::<Cluster>(hcluster)?;
         let (node, network) = (marshal::read_opt_str(lpsznodename)?, marshal::read_opt_str(lpsznetworkname)?);
         let found = find_interfaces(&cluster, node.as_deref(), network.as_deref())?;
-        let names = found.into_iter().map(|interface| interface.name).collect();
-        Ok(handle::insert(Interfaces(items(CLUSTER_ENUM_NETINTERFACE, names).collect())))
+        let names = found.into_iter().map(|interface| interface.name);
+        Ok(enumeration::insert::<NetInterface>(items(CLUSTER_ENUM_NETINTERFACE, names)))
     }
 
     fn ClusterNetInterfaceEnum(
@@ -74,20 +74,11 @@ exported! {
         lpszname: PWSTR,
         lpcchname: *mut u32,
     ) -> code u32 {
-        enumeration::write_item::<Interfaces>(hnetinterfaceenum, dwindex, std::ptr::null_mut(), lpszname, lpcchname)
+        enumeration::write_item::<NetInterface>(hnetinterfaceenum, dwindex, std::ptr::null_mut(), lpszname, lpcchname)
     }
 
     fn ClusterNetInterfaceCloseEnum(hnetinterfaceenum: HNETINTERFACEENUM) -> code u32 {
-        close::<Interfaces>(hnetinterfaceenum).map(|_| ())
-    }
-}
-
-/// The object behind an HNETINTERFACEENUM.
-struct Interfaces(Vec<Item>);
-
-impl AsRef<[Item]> for Interfaces {
-    fn as_ref(&self) -> &[Item] {
-        &self.0
+        close::<Enumeration<NetInterface>>(hnetinterfaceenum).map(|_| ())
     }
 }
 
@@ -97,7 +88,7 @@ fn find_interfaces(
     node: Option<&str>,
     network: Option<&str>,
 ) -> Win32Result<Vec<NetworkInterfaceView>> {
-    let found = cluster.query(async |client| {
+    cluster.query(async |client| {
         let node = match node {
             Some(node) => Some(client.node(node).await?.id),
             None => None,
@@ -112,6 +103,5 @@ fn find_interfaces(
                 && network.as_ref().is_none_or(|network| interface.network_id == *network)
         });
         Ok(found)
-    })?;
-    Ok(found)
+    })
 }

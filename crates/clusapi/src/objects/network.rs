@@ -1,7 +1,7 @@
 //! Cluster network functions.
 
 use crate::ffi::{handle, marshal};
-use crate::objects::enumeration::{self, Item, check_mask, items};
+use crate::objects::enumeration::{self, Enumeration, check_mask, items};
 use crate::session::access::Access;
 use crate::session::{Network, close, cluster_of, open_named};
 use crate::sys::*;
@@ -56,11 +56,11 @@ exported! {
         let network = handle::get::<Network>(hnetwork)?;
         check_mask(dwtype, CLUSTER_NETWORK_ENUM_ALL)?;
         let view = network.query(async |client, id| { client.network(&id).await })?;
-        Ok(handle::insert(NetworkItems(items(CLUSTER_NETWORK_ENUM_NETINTERFACES, view.interfaces).collect())))
+        Ok(enumeration::insert::<Network>(items(CLUSTER_NETWORK_ENUM_NETINTERFACES, view.interfaces)))
     }
 
     fn ClusterNetworkGetEnumCount(hnetworkenum: HNETWORKENUM) -> count u32 {
-        enumeration::count::<NetworkItems>(hnetworkenum)
+        enumeration::count::<Network>(hnetworkenum)
     }
 
     fn ClusterNetworkEnum(
@@ -70,19 +70,10 @@ exported! {
         lpszname: PWSTR,
         lpcchname: *mut u32,
     ) -> code u32 {
-        enumeration::write_item::<NetworkItems>(hnetworkenum, dwindex, lpdwtype, lpszname, lpcchname)
+        enumeration::write_item::<Network>(hnetworkenum, dwindex, lpdwtype, lpszname, lpcchname)
     }
 
     fn ClusterNetworkCloseEnum(hnetworkenum: HNETWORKENUM) -> code u32 {
-        close::<NetworkItems>(hnetworkenum).map(|_| ())
-    }
-}
-
-/// The object behind an HNETWORKENUM.
-struct NetworkItems(Vec<Item>);
-
-impl AsRef<[Item]> for NetworkItems {
-    fn as_ref(&self) -> &[Item] {
-        &self.0
+        close::<Enumeration<Network>>(hnetworkenum).map(|_| ())
     }
 }
