@@ -3,6 +3,7 @@
 //! Every failure sets the last error, even in functions that return the code, because programs call GetLastError after
 //! those too. Success leaves it unchanged.
 
+use crate::ffi::handle::to_pointer;
 use client::Reply;
 use model::{Refusal, Refused, Win32Code};
 use std::cell::Cell;
@@ -125,12 +126,12 @@ pub fn handle(body: impl FnOnce() -> Win32Result<isize>) -> isize {
 
 /// Like [`handle`], for handle types that are pointers in C (HKEY, HANDLE).
 pub fn key(body: impl FnOnce() -> Win32Result<isize>) -> *mut core::ffi::c_void {
-    std::ptr::without_provenance_mut(handle(body).cast_unsigned())
+    to_pointer(handle(body))
 }
 
 /// Return convention: a file handle, INVALID_HANDLE_VALUE on failure.
 pub fn file(body: impl FnOnce() -> Win32Result<isize>) -> *mut core::ffi::c_void {
-    std::ptr::without_provenance_mut(run(body).unwrap_or(-1).cast_unsigned())
+    to_pointer(run(body).unwrap_or(-1))
 }
 
 /// Return convention: a state enum, -1 on failure.

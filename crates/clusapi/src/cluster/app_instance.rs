@@ -3,8 +3,8 @@
 //! service on shared volumes, does not exist yet.
 
 use crate::boundary::{Fail, Win32Result, check_not_null, check_parameter};
-use crate::ffi::marshal;
 use crate::ffi::mutex::lock;
+use crate::ffi::{handle, marshal};
 use crate::session::Cluster;
 use crate::session::access::Access;
 use crate::sys::*;
@@ -113,7 +113,7 @@ exported! {
 }
 
 fn check_process(process: HANDLE) -> Win32Result<()> {
-    if process.addr().cast_signed() == CURRENT_PROCESS { Ok(()) } else { Err(Fail(Win32Code::ERROR_INVALID_HANDLE)) }
+    if handle::from_pointer(process) == CURRENT_PROCESS { Ok(()) } else { Err(Fail(Win32Code::ERROR_INVALID_HANDLE)) }
 }
 
 unsafe fn read_guid(guid: *const GUID) -> Win32Result<Guid> {

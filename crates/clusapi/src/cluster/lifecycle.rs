@@ -136,15 +136,9 @@ unsafe fn read_config(config: *const CREATE_CLUSTER_CONFIG) -> Win32Result<NewCl
     unsafe {
         let name = marshal::read_str(config.lpszClusterName)?;
         let machines = read_names(config.cNodes, config.ppszNodeNames)?;
-        if name.is_empty() || (config.cIpEntries > 0 && config.pIpEntries.is_null()) {
-            return Err(INVALID);
-        }
-        let entries = match config.cIpEntries {
-            0 => &[],
-            count => std::slice::from_raw_parts(config.pIpEntries, count as usize),
-        };
+        check_parameter(!name.is_empty())?;
         let mut addresses = Vec::new();
-        for entry in entries {
+        for entry in marshal::read_array(config.pIpEntries, config.cIpEntries)? {
             let ip: IpAddr = marshal::read_str(entry.lpszIpAddress)?.parse().map_err(|_| INVALID)?;
             addresses.push((ip, entry.dwPrefixLength));
         }
@@ -180,9 +174,7 @@ pub fn replace_node(cluster: &Cluster, current: &str, new: &str) -> Win32Result<
 /// # Safety
 /// `list` is null or has `count` pointers, each null or a NUL-terminated string.
 pub unsafe fn read_names(count: u32, list: *const PCWSTR) -> Win32Result<Vec<String>> {
-    check_parameter(count > 0 && !list.is_null())?;
+    check_parameter(count > 0)?;
     // SAFETY: as above.
-    let list = unsafe { std::slice::from_raw_parts(list, count as usize) };
-    // SAFETY: as above.
-    list.iter().map(|name| unsafe { marshal::read_str(*name) }).collect()
+    unsafe { marshal::read_array(list, count)?.iter().map(|name| marshal::read_str(*name)).collect() }
 }

@@ -5,6 +5,7 @@
 
 use crate::boundary::{Fail, Win32Result};
 use crate::ffi::per_process::PerProcess;
+use core::ffi::c_void;
 use model::Win32Code;
 use std::any::Any;
 use std::collections::HashMap;
@@ -56,9 +57,18 @@ pub fn remove<T: Any + Send + Sync>(handle: isize) -> Win32Result<Arc<T>> {
     Ok(object)
 }
 
-/// Returns the number of open handles.
-pub fn open_count() -> usize {
-    read().len()
+/// Converts a handle of a type that is a pointer in C, such as HANDLE or HKEY.
+pub fn from_pointer(handle: *mut c_void) -> isize {
+    handle.addr().cast_signed()
+}
+
+pub fn to_pointer(handle: isize) -> *mut c_void {
+    std::ptr::without_provenance_mut(handle.cast_unsigned())
+}
+
+/// Like [`get`], for a handle that is a pointer in C.
+pub fn get_by_pointer<T: Any + Send + Sync>(handle: *mut c_void) -> Win32Result<Arc<T>> {
+    get(from_pointer(handle))
 }
 
 fn invalid() -> Fail {

@@ -4,6 +4,8 @@ use crate::boundary::{Fail, INVALID, Win32Result, check_not_null, check_paramete
 use core::ffi::c_void;
 use model::Win32Code;
 
+pub use model::value_list::wide as wide_bytes;
+
 /// Reads a string argument. Null yields ERROR_INVALID_PARAMETER.
 ///
 /// # Safety
@@ -38,6 +40,19 @@ pub unsafe fn wide_slice<'a>(text: *const u16) -> Option<&'a [u16]> {
             length += 1;
         }
         Some(std::slice::from_raw_parts(text, length))
+    }
+}
+
+/// Returns the caller's array as a slice. Null yields ERROR_INVALID_PARAMETER unless the count is 0.
+///
+/// # Safety
+/// `items` is null or valid for `count` elements.
+pub unsafe fn read_array<'a, T>(items: *const T, count: u32) -> Win32Result<&'a [T]> {
+    match (items.is_null(), count) {
+        (_, 0) => Ok(&[]),
+        (true, _) => Err(INVALID),
+        // SAFETY: as above.
+        (false, count) => Ok(unsafe { std::slice::from_raw_parts(items, count as usize) }),
     }
 }
 
@@ -102,6 +117,30 @@ pub unsafe fn write_strs<const N: usize>(texts: [(&str, *mut u16, *mut u32); N])
     for (units, buffer, _) in texts.iter().filter(|(_, buffer, _)| !buffer.is_null()) {
         // SAFETY: as above; the string fits.
         unsafe { std::ptr::copy_nonoverlapping(units.as_ptr(), *buffer, units.len()) };
+    }
+    Ok(())
+}
+
+/// Writes data to the caller's buffer. On entry `size` is the capacity in bytes; on return it is the size of the data.
+/// A null buffer queries the size and succeeds, and then `size` may be null too. A buffer that is too small is left
+/// untouched and yields ERROR_MORE_DATA.
+///
+/// # Safety
+/// Each pointer is null or valid.
+pub unsafe fn write_bytes(bytes: &[u8], buffer: *mut u8, size: *mut u32) -> Win32Result<()> {
+    if size.is_null() {
+        return check_parameter(buffer.is_null());
+    }
+    // SAFETY: as above; the write stays within the buffer.
+    unsafe {
+        let capacity = size.replace(len_u32(bytes.len())?) as usize;
+        if buffer.is_null() {
+            return Ok(());
+        }
+        if bytes.len() > capacity {
+            return Err(Fail(Win32Code::ERROR_MORE_DATA));
+        }
+        std::ptr::copy_nonoverlapping(bytes.as_ptr(), buffer, bytes.len());
     }
     Ok(())
 }
@@ -191,9 +230,10 @@ pub fn to_wide(text: &str) -> Vec<u16> {
     text.encode_utf16().chain([0]).collect()
 }
 
-/// Like [`to_wide`], as little-endian bytes.
-pub fn wide_bytes(text: &str) -> Vec<u8> {
-    text.encode_utf16().chain([0]).flat_map(u16::to_le_bytes).collect()
+/// Decodes a MULTI_SZ, up to its first empty string or its end.
+pub fn read_multi_sz(units: &[u16]) -> Win32Result<Vec<String>> {
+    let texts = units.split(|unit| *unit == 0).take_while(|text| !text.is_empty());
+    texts.map(|text| String::from_utf16(text).map_err(|_| INVALID)).collect()
 }
 
 /// Encodes a MULTI_SZ: NUL-terminated strings followed by one more NUL.

@@ -7,13 +7,12 @@ mod port;
 
 pub use port::handle_closed;
 
-use crate::boundary::{Fail, INVALID, Win32Result, check_not_null, check_parameter};
+use crate::boundary::{INVALID, Win32Result, check_not_null, check_parameter};
 use crate::ffi::{handle, marshal};
 use crate::registry::key::OpenKey;
 use crate::session::{Cluster, Group, NetInterface, Network, Node, Resource};
 use crate::sys::*;
 use flags::v1;
-use model::Win32Code;
 use port::{Event, Filter, Port, Registration, Subject};
 use std::sync::Arc;
 
@@ -45,11 +44,7 @@ exported! {
         dwnotifykey: usize,
     ) -> handle HCHANGE {
         let cluster = optional_cluster(hchange, hcluster)?;
-        let filters = match (filters.is_null(), dwfiltercount) {
-            (_, 0) => &[],
-            (true, _) => return Err(INVALID),
-            (false, count) => std::slice::from_raw_parts(filters, count as usize),
-        };
+        let filters = marshal::read_array(filters, dwfiltercount)?;
         let filters = filters.iter().map(|filter| parse_v2_filter(*filter)).collect::<Win32Result<Vec<_>>>()?;
         create(hchange, true, cluster.map(|cluster| (cluster, filters)), hcluster, dwnotifykey)
     }
@@ -63,7 +58,7 @@ exported! {
     /// Registers for events of the object behind a handle.
     fn RegisterClusterNotify(hchange: HCHANGE, dwfiltertype: u32, hobject: HANDLE, dwnotifykey: usize) -> code u32 {
         let port = port(hchange, false)?;
-        let object = hobject.addr().cast_signed();
+        let object = handle::from_pointer(hobject);
         let (cluster, subject) = subject_of(object)?;
         v1::check_filter(dwfiltertype, &subject)?;
         let filter = Filter::V1(dwfiltertype);
@@ -78,7 +73,7 @@ exported! {
         dwnotifykey: usize,
     ) -> code u32 {
         let port = port(hchange, true)?;
-        let object = hobject.addr().cast_signed();
+        let object = handle::from_pointer(hobject);
         let (cluster, subject) = subject_of(object)?;
         let filter = parse_v2_filter(filter)?;
         let Filter::V2 { object_type, .. } = filter else { return Err(INVALID) };
@@ -143,7 +138,7 @@ exported! {
             let FilterFlags = event.flags.cast_signed();
             // Return all lengths, even if the first buffer is too small.
             let written = [
-                write_payload(&event.buffer, buffer, lpbbuffersize),
+                marshal::write_bytes(&event.buffer, buffer, lpbbuffersize),
                 marshal::write_opt_str(&event.object_id, lpszobjectid, lpcchobjectid),
                 marshal::write_opt_str(&event.parent_id, lpszparentid, lpcchparentid),
                 marshal::write_opt_str(&event.name, lpszname, lpcchname),
@@ -162,7 +157,7 @@ exported! {
         let port = Arc::clone(&handle::get::<PortHandle>(hchange)?.0);
         check_not_null(lphtargetevent)?;
         let signal = port.signal_handle();
-        marshal::put_required(lphtargetevent, std::ptr::without_provenance_mut(signal.cast_unsigned()))
+        marshal::put_required(lphtargetevent, handle::to_pointer(signal))
     }
 }
 
@@ -255,23 +250,4 @@ fn name_of(cluster: &Cluster, subject: &Subject) -> Win32Result<String> {
             Subject::Key(_) => String::new(),
         })
     })
-}
-
-unsafe fn write_payload(payload: &[u8], buffer: *mut u8, size: *mut u32) -> Win32Result<()> {
-    if size.is_null() {
-        return if buffer.is_null() { Ok(()) } else { Err(INVALID) };
-    }
-    // SAFETY: the caller guarantees that its pointers are valid, and the write stays within the buffer.
-    unsafe {
-        let capacity = *size as usize;
-        *size = marshal::len_u32(payload.len())?;
-        if buffer.is_null() {
-            return Ok(());
-        }
-        if payload.len() > capacity {
-            return Err(Fail(Win32Code::ERROR_MORE_DATA));
-        }
-        std::ptr::copy_nonoverlapping(payload.as_ptr(), buffer, payload.len());
-    }
-    Ok(())
 }

@@ -1,7 +1,7 @@
 //! The Cluster*EnumEx functions, which return each item's id, name and other fields in one buffer. All data is fetched
 //! as one consistent snapshot when the enumeration is opened; the cluster is not queried again.
 
-use crate::boundary::{Fail, INVALID, Win32Result, check_not_null, check_parameter};
+use crate::boundary::{Fail, Win32Result, check_not_null, check_parameter};
 use crate::ffi::{handle, marshal};
 use crate::objects::enumeration::check_mask;
 use crate::objects::listing::{self, ListedObject};
@@ -234,10 +234,7 @@ unsafe fn names(list: PCWSTR, bytes: u32) -> Win32Result<Vec<String>> {
         return Ok(Vec::new());
     }
     // SAFETY: the caller guarantees that its pointers are valid.
-    let units = unsafe { std::slice::from_raw_parts(list, bytes as usize / 2) };
-    let names = units.split(|unit| *unit == 0).take_while(|name| !name.is_empty());
-    let text = |name: &[u16]| String::from_utf16(name).map_err(|_| INVALID);
-    names.map(text).collect()
+    marshal::read_multi_sz(unsafe { std::slice::from_raw_parts(list, bytes as usize / 2) })
 }
 
 unsafe fn write_item(

@@ -116,10 +116,8 @@ exported! {
     /// Replaces the preferred owners, in order of preference. An empty list clears them.
     fn SetClusterGroupNodeList | SetClusterGroupNodeListEx(hgroup: HGROUP, nodecount: u32, nodelist: *const HNODE) -> code u32 {
         let group = handle::get::<Group>(hgroup)?;
-        if nodecount > NODES_MAX || (nodecount > 0 && nodelist.is_null()) {
-            return Err(INVALID);
-        }
-        let handles = if nodecount == 0 { &[] } else { std::slice::from_raw_parts(nodelist, nodecount as usize) };
+        check_parameter(nodecount <= NODES_MAX)?;
+        let handles = marshal::read_array(nodelist, nodecount)?;
         let nodes = handles.iter().map(|handle| group.cluster.id_of::<Node>(*handle)).collect::<Win32Result<Vec<_>>>()?;
         group.change(async |client, id| { client.set_preferred_owners(&id, &nodes).await })
     }

@@ -5,7 +5,7 @@ use crate::boundary::{Fail, INVALID, Win32Result, check_not_null, check_paramete
 use crate::ffi::mutex::lock;
 use crate::ffi::{handle, marshal};
 use crate::registry::key::{self, OpenKey};
-use crate::registry::value::{decode, encode, read_data};
+use crate::registry::value::{decode, encode};
 use crate::session::close;
 use crate::sys::*;
 use client::{BatchStep, ReadResult};
@@ -64,7 +64,8 @@ exported! {
         cbdata: u32,
     ) -> long i32 {
         let batch = handle::get::<Batch>(hregbatch)?;
-        let step = parse_step(dwcommand, marshal::read_opt_str(wzname)?, dwoptions, read_data(lpdata.cast(), cbdata)?)?;
+        let (name, data) = (marshal::read_opt_str(wzname)?, marshal::read_array(lpdata.cast(), cbdata)?);
+        let step = parse_step(dwcommand, name, dwoptions, data)?;
         lock(&batch.steps).push(step);
         Ok(())
     }

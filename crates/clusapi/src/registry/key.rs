@@ -60,7 +60,7 @@ impl OpenKey {
 }
 
 pub fn get(key: HKEY) -> Win32Result<Arc<OpenKey>> {
-    handle::get(key.addr().cast_signed())
+    handle::get_by_pointer(key)
 }
 
 /// Resolves a key handle and checks that it has `right`.
@@ -105,7 +105,7 @@ exported! {
     }
 
     fn ClusterRegCloseKey(hkey: HKEY) -> long i32 {
-        close::<OpenKey>(hkey.addr().cast_signed()).map(|_| ())
+        close::<OpenKey>(handle::from_pointer(hkey)).map(|_| ())
     }
 
     /// Opens an existing subkey. An empty path reopens the same key.
@@ -114,7 +114,7 @@ exported! {
         let path = subkey_path(&key, &marshal::read_str(lpszsubkey)?)?;
         marshal::put_required(phkresult, std::ptr::null_mut())?;
         let opened = key.check_deleted(open(key.cluster.clone(), path, samdesired))?;
-        marshal::put_required(phkresult, to_hkey(opened))
+        marshal::put_required(phkresult, handle::to_pointer(opened))
     }
 
     /// Opens a key, creating it and any missing parents. Options and security attributes are ignored, as in WSFC.
@@ -138,7 +138,7 @@ exported! {
         }
         let opened = open(key.cluster.clone(), path, samdesired)?;
         marshal::put(lpdwdisposition, if existed { REG_OPENED_EXISTING_KEY } else { REG_CREATED_NEW_KEY });
-        marshal::put_required(phkresult, to_hkey(opened))
+        marshal::put_required(phkresult, handle::to_pointer(opened))
     }
 
     /// Deletes a key that has no subkeys, with its values.
@@ -253,8 +253,4 @@ fn exists(found: Result<Key, Refusal>) -> Result<bool, Refusal> {
         Err(refusal) if refusal.code == Win32Code::ERROR_FILE_NOT_FOUND => Ok(false),
         Err(refusal) => Err(refusal),
     }
-}
-
-fn to_hkey(handle: isize) -> HKEY {
-    std::ptr::without_provenance_mut(handle.cast_unsigned())
 }

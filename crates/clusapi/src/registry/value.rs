@@ -19,7 +19,7 @@ exported! {
     ) -> code u32 {
         let key = get_with(hkey, KEY_SET_VALUE)?;
         let name = marshal::read_opt_str(lpszvaluename)?.unwrap_or_default();
-        let value = decode(dwtype, read_data(lpdata, cbdata)?)?;
+        let value = decode(dwtype, marshal::read_array(lpdata, cbdata)?)?;
         key.set_value(&name, value)
     }
 
@@ -49,7 +49,7 @@ exported! {
         let name = marshal::read_opt_str(lpszvaluename)?.unwrap_or_default();
         let value = key.value(&name)?;
         marshal::put(lpdwvaluetype, value.type_number());
-        write_data(&value, lpdata, lpcbdata)
+        marshal::write_bytes(&encode(&value), lpdata, lpcbdata)
     }
 
     /// Returns the name, type and data of one value.
@@ -68,42 +68,9 @@ exported! {
         marshal::put(lpdwtype, value.type_number());
         // Return both sizes, even if the name does not fit.
         let named = marshal::write_str(name, lpszvaluename, lpcchvaluename);
-        write_data(value, lpdata, lpcbdata)?;
+        marshal::write_bytes(&encode(value), lpdata, lpcbdata)?;
         named
     }
-}
-
-/// Returns the caller's data as a slice.
-///
-/// # Safety
-/// `data` is null or valid for `bytes` bytes.
-pub unsafe fn read_data<'a>(data: *const u8, bytes: u32) -> Win32Result<&'a [u8]> {
-    match (data.is_null(), bytes) {
-        (_, 0) => Ok(&[]),
-        (true, _) => Err(INVALID),
-        // SAFETY: as above.
-        (false, bytes) => Ok(unsafe { std::slice::from_raw_parts(data, bytes as usize) }),
-    }
-}
-
-unsafe fn write_data(value: &Value, data: *mut u8, bytes: *mut u32) -> Win32Result<()> {
-    if bytes.is_null() {
-        return if data.is_null() { Ok(()) } else { Err(INVALID) };
-    }
-    let encoded = encode(value);
-    // SAFETY: the caller guarantees that its pointers are valid, and the write stays within the buffer.
-    unsafe {
-        let capacity = *bytes as usize;
-        *bytes = marshal::len_u32(encoded.len())?;
-        if data.is_null() {
-            return Ok(());
-        }
-        if encoded.len() > capacity {
-            return Err(Fail(Win32Code::ERROR_MORE_DATA));
-        }
-        std::ptr::copy_nonoverlapping(encoded.as_ptr(), data, encoded.len());
-    }
-    Ok(())
 }
 
 /// Encodes a value: strings as NUL-terminated UTF-16, numbers as little-endian.
@@ -126,12 +93,7 @@ pub fn decode(kind: REG_VALUE_TYPE, bytes: &[u8]) -> Win32Result<Value> {
         REG_BINARY => Value::Binary(Bytes::copy_from_slice(bytes)),
         REG_DWORD => Value::Dword(u32::from_le_bytes(bytes.try_into().map_err(|_| INVALID)?)),
         REG_QWORD => Value::Qword(u64::from_le_bytes(bytes.try_into().map_err(|_| INVALID)?)),
-        REG_MULTI_SZ => {
-            let units = units(bytes)?;
-            let items = units.split(|unit| *unit == 0).take_while(|item| !item.is_empty());
-            let items = items.map(|item| String::from_utf16(item).map_err(|_| INVALID));
-            Value::MultiSz(items.collect::<Win32Result<_>>()?)
-        }
+        REG_MULTI_SZ => Value::MultiSz(marshal::read_multi_sz(&units(bytes)?)?),
         _ => return Err(INVALID),
     })
 }

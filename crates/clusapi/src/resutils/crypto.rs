@@ -3,7 +3,6 @@
 
 use crate::boundary::{Win32Result, check_parameter};
 use crate::ffi::{handle, marshal};
-use crate::registry::value::read_data;
 use crate::session::access::Access;
 use crate::session::{Cluster, close, map_deleted};
 use crate::sys::*;
@@ -59,7 +58,7 @@ exported! {
         pcbdata: *mut u32,
     ) -> code u32 {
         let provider = handle::get::<Provider>(hcluscryptprovider)?;
-        let input = read_data(pdata, cbdata)?;
+        let input = marshal::read_array(pdata, cbdata)?;
         clear_outputs(ppdata, pcbdata)?;
         let result = provider.cluster.query(async |client| client.encrypt(&provider.container, input).await);
         put_output(&result.map_err(map_deleted)?, ppdata, pcbdata)
@@ -75,7 +74,7 @@ exported! {
         pcbcryptoutput: *mut u32,
     ) -> code u32 {
         let provider = handle::get::<Provider>(hcluscryptprovider)?;
-        let input = read_data(pcryptinput, cbcryptinput)?;
+        let input = marshal::read_array(pcryptinput, cbcryptinput)?;
         clear_outputs(ppcryptoutput, pcbcryptoutput)?;
         check_parameter(!input.is_empty())?;
         let result = provider.cluster.query(async |client| client.decrypt(&provider.container, input).await);

@@ -28,12 +28,12 @@ const NO_MORE_ITEMS: Fail = Fail(Win32Code::ERROR_NO_MORE_ITEMS);
 exported! {
     /// Opens the first direct provider of the given type. `hself` is a resource handle.
     fn ResUtilGetResourceDependency(hself: HANDLE, lpszresourcetype: PCWSTR) -> handle HRESOURCE {
-        open_by_type(&*handle::get(to_hresource(hself))?, lpszresourcetype, false, Access::FULL)
+        open_by_type(&*handle::get_by_pointer(hself)?, lpszresourcetype, false, Access::FULL)
     }
 
     /// Like [`ResUtilGetResourceDependency`], with the desired access.
     fn ResUtilGetResourceDependencyEx(hself: HANDLE, lpszresourcetype: PCWSTR, dwdesiredaccess: u32) -> handle HRESOURCE {
-        open_by_type(&*handle::get(to_hresource(hself))?, lpszresourcetype, false, dwdesiredaccess)
+        open_by_type(&*handle::get_by_pointer(hself)?, lpszresourcetype, false, dwdesiredaccess)
     }
 
     /// Like [`ResUtilGetResourceDependency`]; `brecurse` includes indirect providers.
@@ -43,7 +43,7 @@ exported! {
         lpszresourcetype: PCWSTR,
         brecurse: BOOL,
     ) -> handle HRESOURCE {
-        open_by_type(&*resource_of(hcluster, to_hresource(hself))?, lpszresourcetype, brecurse != 0, Access::FULL)
+        open_by_type(&*resource_of(hcluster, hself)?, lpszresourcetype, brecurse != 0, Access::FULL)
     }
 
     /// Like [`ResUtilGetResourceDependencyByName`], with the desired access.
@@ -54,7 +54,7 @@ exported! {
         brecurse: BOOL,
         dwdesiredaccess: u32,
     ) -> handle HRESOURCE {
-        open_by_type(&*resource_of(hcluster, to_hresource(hself))?, lpszresourcetype, brecurse != 0, dwdesiredaccess)
+        open_by_type(&*resource_of(hcluster, hself)?, lpszresourcetype, brecurse != 0, dwdesiredaccess)
     }
 
     /// Opens the first provider of the given class; `brecurse` includes indirect providers. Subclass 0 matches any.
@@ -64,7 +64,7 @@ exported! {
         prci: *mut CLUS_RESOURCE_CLASS_INFO,
         brecurse: BOOL,
     ) -> handle HRESOURCE {
-        open_by_class(&*resource_of(hcluster, to_hresource(hself))?, prci, brecurse != 0, Access::FULL)
+        open_by_class(&*resource_of(hcluster, hself)?, prci, brecurse != 0, Access::FULL)
     }
 
     /// Like [`ResUtilGetResourceDependencyByClass`], with the desired access.
@@ -75,7 +75,7 @@ exported! {
         brecurse: BOOL,
         dwdesiredaccess: u32,
     ) -> handle HRESOURCE {
-        open_by_class(&*resource_of(hcluster, to_hresource(hself))?, prci, brecurse != 0, dwdesiredaccess)
+        open_by_class(&*resource_of(hcluster, hself)?, prci, brecurse != 0, dwdesiredaccess)
     }
 
     /// Like [`ResUtilGetResourceDependency`] for a resource of the local cluster, given by name.
@@ -133,7 +133,7 @@ exported! {
         pszdriveletter: PWSTR,
         pcchdriveletter: *mut u32,
     ) -> code u32 {
-        let resource = resource_of(hcluster, hresource)?;
+        let resource = resource_of(hcluster, handle::to_pointer(hresource))?;
         check_not_null(pcchdriveletter)?;
         let storage = ResourceClass { class: CLUS_RESCLASS_STORAGE.cast_unsigned(), subclass: 0 };
         let disk = find_provider(&resource, false, storage.matcher(&resource.cluster))?.ok_or(NO_MORE_ITEMS)?;
@@ -156,14 +156,10 @@ fn mount_point(properties: &[PropertyView]) -> Option<String> {
     Some(first[first.find('/')?..].trim().to_owned())
 }
 
-/// Converts a resource handle that WSFC declares as a plain HANDLE.
-fn to_hresource(object: HANDLE) -> HRESOURCE {
-    object.addr().cast_signed()
-}
-
-fn resource_of(cluster: HCLUSTER, resource: HRESOURCE) -> Win32Result<Arc<Resource>> {
+/// Resolves a resource handle, which WSFC declares as a plain HANDLE for most of these functions.
+fn resource_of(cluster: HCLUSTER, resource: HANDLE) -> Win32Result<Arc<Resource>> {
     let cluster = handle::get::<Cluster>(cluster)?;
-    let resource = handle::get::<Resource>(resource)?;
+    let resource = handle::get_by_pointer::<Resource>(resource)?;
     resource.cluster.check_same_connection(&cluster)?;
     Ok(resource)
 }

@@ -3,10 +3,10 @@
 //! earlier copy, which is freed.
 
 use crate::boundary::{Fail, INVALID, Win32Result};
-use crate::ffi::marshal;
+use crate::ffi::marshal::{self, read_array};
 use crate::properties::expand_sz::expand;
 use crate::registry::key::{self, OpenKey};
-use crate::registry::value::{decode, encode, read_data};
+use crate::registry::value::{decode, encode};
 use crate::sys::*;
 use model::property_list::PropertyValue;
 use model::{Value, Win32Code};
@@ -80,7 +80,7 @@ exported! {
         ppboutvalue: *mut *mut u8,
         pcboutvaluesize: *mut u32,
     ) -> code u32 {
-        let value = || decode(REG_BINARY, read_data(pbnewvalue, cbnewvaluesize)?);
+        let value = || decode(REG_BINARY, read_array(pbnewvalue, cbnewvaluesize)?);
         set(hkeyclusterkey, pszvaluename, value, ppboutvalue, pcboutvaluesize)
     }
 
@@ -114,7 +114,7 @@ exported! {
         ppszoutvalue: *mut PWSTR,
         pcboutvaluesize: *mut u32,
     ) -> code u32 {
-        let value = || match PropertyValue::from_data(MULTI_SZ, read_data(psznewvalue.cast(), cbnewvaluesize)?) {
+        let value = || match PropertyValue::from_data(MULTI_SZ, read_array(psznewvalue.cast(), cbnewvaluesize)?) {
             Ok(PropertyValue::MultiSz(texts)) => Ok(Value::MultiSz(texts)),
             _ => Err(INVALID),
         };
@@ -152,7 +152,7 @@ exported! {
         valuesize: u32,
         _flags: u32,
     ) -> code u32 {
-        let value = || decode(valuetype, read_data(valuedata, valuesize)?);
+        let value = || decode(valuetype, read_array(valuedata, valuesize)?);
         set(hkeyclusterkey, valuename, value, NO_COPY, std::ptr::null_mut())
     }
 }

@@ -27,10 +27,10 @@ pub struct ServiceHandle(pub Service);
 exported! {
     /// Starts the service and waits until it runs. Succeeds if it is already running.
     fn ResUtilStartResourceService(pszservicename: PCWSTR, phservicehandle: *mut SC_HANDLE) -> code u32 {
-        marshal::put(phservicehandle, null_handle());
+        marshal::put(phservicehandle, std::ptr::null_mut());
         let service = with_service(&marshal::read_str(pszservicename)?, async |service| service.start().await)?;
         if !phservicehandle.is_null() {
-            marshal::put(phservicehandle, new_handle(service));
+            marshal::put(phservicehandle, handle::to_pointer(handle::insert(ServiceHandle(service))));
         }
         Ok(())
     }
@@ -42,7 +42,7 @@ exported! {
 
     /// Stops the service. Closes the handle even on failure.
     fn ResUtilStopService(hservicehandle: SC_HANDLE) -> code u32 {
-        let service = handle::remove::<ServiceHandle>(raw_handle(hservicehandle))?;
+        let service = handle::remove::<ServiceHandle>(handle::from_pointer(hservicehandle))?;
         wait(service.0.stop())
     }
 
@@ -52,7 +52,7 @@ exported! {
     }
 
     fn ResUtilVerifyService(hservicehandle: SC_HANDLE) -> code u32 {
-        verify(&handle::get::<ServiceHandle>(raw_handle(hservicehandle))?.0)
+        verify(&handle::get_by_pointer::<ServiceHandle>(hservicehandle)?.0)
     }
 
     /// Disables starting at boot and automatic restarts, and returns the service's handle.
@@ -131,7 +131,7 @@ exported! {
 
 /// Closes a service or service manager handle. The service keeps running.
 pub fn close(service: SC_HANDLE) -> Win32Result<bool> {
-    let number = raw_handle(service);
+    let number = handle::from_pointer(service);
     handle::remove::<ServiceHandle>(number)
         .map(drop)
         .or_else(|_| handle::remove::<ScmHandle>(number).map(drop))
@@ -154,7 +154,7 @@ unsafe fn set_start_parameters(name: PCWSTR, manager: SC_HANDLE, out: *mut SC_HA
     });
     let service = log.on_failure(set)?;
     // SAFETY: the pointer is not null.
-    unsafe { out.write(new_handle(service)) };
+    unsafe { out.write(handle::to_pointer(handle::insert(ServiceHandle(service)))) };
     Ok(())
 }
 
@@ -220,16 +220,4 @@ impl Log {
         }
         result
     }
-}
-
-pub fn new_handle(service: Service) -> SC_HANDLE {
-    std::ptr::without_provenance_mut(handle::insert(ServiceHandle(service)).cast_unsigned())
-}
-
-fn null_handle() -> SC_HANDLE {
-    std::ptr::null_mut()
-}
-
-pub fn raw_handle(service: SC_HANDLE) -> isize {
-    service.addr().cast_signed()
 }

@@ -104,7 +104,7 @@ impl<'a> WorkerBlock<'a> {
     }
 
     fn set(&self, thread: isize) {
-        self.thread.store(std::ptr::without_provenance_mut(thread.cast_unsigned()), Ordering::SeqCst);
+        self.thread.store(handle::to_pointer(thread), Ordering::SeqCst);
     }
 
     /// Zeroes the block after `thread` has exited, unless it has a new thread by now.

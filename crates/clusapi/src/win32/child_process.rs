@@ -14,8 +14,8 @@ use rustix::process::{
     waitid,
 };
 use std::os::fd::{AsFd, BorrowedFd, OwnedFd};
+use std::sync::Mutex;
 use std::sync::atomic::{AtomicBool, Ordering};
-use std::sync::{Arc, Mutex};
 
 const STILL_ACTIVE: u32 = 259;
 /// The pseudo handle that GetCurrentProcess returns.
@@ -32,17 +32,17 @@ exported! {
     }
 
     fn quorate_GetProcessId(process: HANDLE) -> count u32 {
-        if process.addr().cast_signed() == CURRENT_PROCESS {
+        if handle::from_pointer(process) == CURRENT_PROCESS {
             return Ok(getpid().as_raw_nonzero().get().cast_unsigned());
         }
-        get(process).map(|child| child.id())
+        handle::get_by_pointer::<Child>(process).map(|child| child.id())
     }
 
     /// Returns the exit code, or STILL_ACTIVE while the process runs.
     fn quorate_GetExitCodeProcess(process: HANDLE, code: *mut u32) -> boolean BOOL {
-        let exit_code = match process.addr().cast_signed() {
+        let exit_code = match handle::from_pointer(process) {
             CURRENT_PROCESS => STILL_ACTIVE,
-            _ => get(process)?.exit_code()?.unwrap_or(STILL_ACTIVE),
+            _ => handle::get_by_pointer::<Child>(process)?.exit_code()?.unwrap_or(STILL_ACTIVE),
         };
         marshal::put_required(code, exit_code)?;
         Ok(true)
@@ -50,10 +50,10 @@ exported! {
 
     /// Kills the process, but not its descendants.
     fn quorate_TerminateProcess(process: HANDLE, code: u32) -> boolean BOOL {
-        if process.addr().cast_signed() == CURRENT_PROCESS {
+        if handle::from_pointer(process) == CURRENT_PROCESS {
             libc::_exit(code.cast_signed());
         }
-        get(process)?.kill(code)?;
+        handle::get_by_pointer::<Child>(process)?.kill(code)?;
         Ok(true)
     }
 }
@@ -78,10 +78,6 @@ struct ExitState {
 /// Children that were still running when their last handle was closed. They must be reaped later, or they remain as
 /// zombies.
 static UNREAPED: Mutex<Vec<OwnedFd>> = Mutex::new(Vec::new());
-
-pub fn get(process: HANDLE) -> Win32Result<Arc<Child>> {
-    handle::get(process.addr().cast_signed())
-}
 
 /// Returns a child's exit code, if it has exited. Does not reap it, so that its pid is not reused.
 fn peek_exit_code(fd: BorrowedFd<'_>) -> Result<Option<u32>, Errno> {

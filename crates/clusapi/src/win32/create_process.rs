@@ -88,7 +88,7 @@ exported! {
         };
         let child = Arc::new(request.start(flags & CREATE_SUSPENDED != 0)?);
         let id = child.id();
-        let new_handle = |()| std::ptr::without_provenance_mut(handle::insert_shared(Arc::clone(&child)).cast_unsigned());
+        let new_handle = |()| handle::to_pointer(handle::insert_shared(Arc::clone(&child)));
         let [process, thread] = [(); 2].map(new_handle);
         *information = ProcessInformation { process, thread, process_id: id, thread_id: id };
         Ok(true)
@@ -156,8 +156,8 @@ unsafe fn read_environment(block: *const c_void, is_wide: bool) -> Win32Result<V
 /// Duplicates the standard handles to descriptors above 2, so that none is overwritten while they are installed.
 fn files(handles: &[HANDLE; 3]) -> Win32Result<[Option<OwnedFd>; 3]> {
     let mut files = [None, None, None];
-    for (file, handle) in files.iter_mut().zip(handles) {
-        let number = handle.addr().cast_signed();
+    for (file, given) in files.iter_mut().zip(handles) {
+        let number = handle::from_pointer(*given);
         if !matches!(number, 0 | -1) {
             let given = handle::get::<File>(number)?;
             let copy = rustix::io::fcntl_dupfd_cloexec(given.descriptor(), 3);

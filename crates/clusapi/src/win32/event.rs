@@ -8,7 +8,6 @@ use model::Win32Code;
 use rustix::event::{EventfdFlags, eventfd};
 use std::mem::MaybeUninit;
 use std::os::fd::{AsFd, BorrowedFd, OwnedFd};
-use std::sync::Arc;
 
 const _: CreateEventW = quorate_CreateEventW;
 const _: CreateEventExW = quorate_CreateEventExW;
@@ -45,12 +44,12 @@ exported! {
 
     /// Signals the event. A manual-reset event wakes all waiters until it is reset; an auto-reset event wakes one.
     fn quorate_SetEvent(hevent: HANDLE) -> boolean BOOL {
-        get(hevent)?.flag.set();
+        handle::get_by_pointer::<Event>(hevent)?.flag.set();
         Ok(true)
     }
 
     fn quorate_ResetEvent(hevent: HANDLE) -> boolean BOOL {
-        get(hevent)?.flag.clear();
+        handle::get_by_pointer::<Event>(hevent)?.flag.clear();
         Ok(true)
     }
 }
@@ -135,8 +134,4 @@ unsafe fn create(name: PCWSTR, is_manual: bool, is_set: bool) -> Win32Result<isi
         event.flag.set();
     }
     Ok(handle::insert(event))
-}
-
-fn get(event: HANDLE) -> Win32Result<Arc<Event>> {
-    handle::get(event.addr().cast_signed())
 }

@@ -83,7 +83,7 @@ exported! {
     fn quorate_WriteFile(file: HANDLE, buffer: *const c_void, size: u32, written: *mut u32, overlapped: *mut c_void) -> boolean BOOL {
         marshal::put(written, 0);
         let file = get(file, overlapped)?;
-        let mut rest = crate::registry::value::read_data(buffer.cast(), size)?;
+        let mut rest = marshal::read_array(buffer.cast::<u8>(), size)?;
         while !rest.is_empty() {
             let count = file.write(rest)?;
             rest = &rest[count..];
@@ -128,7 +128,7 @@ exported! {
         check_parameter(!reading.is_null() && !writing.is_null())?;
         let (from, to) = pipe_with(PipeFlags::CLOEXEC).map_err(from_errno)?;
         for (out, end) in [(reading, from), (writing, to)] {
-            out.write(std::ptr::without_provenance_mut(handle::insert(File::new(end)).cast_unsigned()));
+            out.write(handle::to_pointer(handle::insert(File::new(end))));
         }
         Ok(true)
     }
@@ -202,7 +202,7 @@ fn get(file: HANDLE, overlapped: *const c_void) -> Win32Result<Arc<File>> {
     if !overlapped.is_null() {
         return Err(Fail(Win32Code::ERROR_NOT_SUPPORTED));
     }
-    handle::get(file.addr().cast_signed())
+    handle::get_by_pointer(file)
 }
 
 /// Returns a handle for a standard stream, or 0 if the stream is closed.

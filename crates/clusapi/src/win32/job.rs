@@ -1,11 +1,11 @@
 //! Win32 job objects: processes that are killed together. Each member is killed with its process group, which includes
 //! its descendants unless it shares this process's console ([`crate::win32::create_process`]).
 
-use crate::boundary::{Fail, Win32Result};
+use crate::boundary::Fail;
 use crate::ffi::handle;
 use crate::ffi::mutex::lock;
 use crate::sys::*;
-use crate::win32::child_process::{self, Child};
+use crate::win32::child_process::Child;
 use core::ffi::c_void;
 use model::Win32Code;
 use std::sync::atomic::{AtomicBool, Ordering};
@@ -29,20 +29,20 @@ exported! {
     }
 
     fn quorate_AssignProcessToJobObject(job: HANDLE, process: HANDLE) -> boolean BOOL {
-        let (job, child) = (get(job)?, child_process::get(process)?);
+        let (job, child) = (handle::get_by_pointer::<Job>(job)?, handle::get_by_pointer::<Child>(process)?);
         child.lead_group();
         lock(&job.members).push(child);
         Ok(true)
     }
 
     fn quorate_TerminateJobObject(job: HANDLE, code: u32) -> boolean BOOL {
-        get(job)?.kill(code);
+        handle::get_by_pointer::<Job>(job)?.kill(code);
         Ok(true)
     }
 
     /// Sets the job's limits. The only supported limit kills the processes when the job's last handle is closed.
     fn quorate_SetInformationJobObject(job: HANDLE, class: i32, information: *const c_void, size: u32) -> boolean BOOL {
-        let job = get(job)?;
+        let job = handle::get_by_pointer::<Job>(job)?;
         if !LIMIT_CLASSES.contains(&class) {
             return Err(Fail(Win32Code::ERROR_NOT_SUPPORTED));
         }
@@ -62,10 +62,6 @@ exported! {
 pub struct Job {
     members: Mutex<Vec<Arc<Child>>>,
     kill_on_close: AtomicBool,
-}
-
-fn get(job: HANDLE) -> Win32Result<Arc<Job>> {
-    handle::get(job.addr().cast_signed())
 }
 
 impl Job {

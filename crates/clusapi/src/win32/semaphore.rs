@@ -26,7 +26,7 @@ exported! {
     /// Increases the count and returns the previous one. Exceeding the maximum yields ERROR_TOO_MANY_POSTS and changes
     /// nothing.
     fn quorate_ReleaseSemaphore(semaphore: HANDLE, count: i32, previous: *mut i32) -> boolean BOOL {
-        let semaphore: Arc<Semaphore> = handle::get(semaphore.addr().cast_signed())?;
+        let semaphore: Arc<Semaphore> = handle::get_by_pointer(semaphore)?;
         marshal::put(previous, semaphore.release(count)?);
         Ok(true)
     }

@@ -3,7 +3,7 @@
 
 use crate::boundary::{Fail, Win32Result, check_not_null};
 use crate::ffi::{handle, marshal};
-use crate::resutils::system_service::{ServiceHandle, new_handle, raw_handle, wait};
+use crate::resutils::system_service::{ServiceHandle, wait};
 use crate::sys::*;
 use model::{Win32Code, fold};
 use systemd::{ActiveState, Service, Systemd};
@@ -53,15 +53,15 @@ exported! {
     }
 
     fn quorate_OpenServiceW(manager: SC_HANDLE, name: PCWSTR, _access: u32) -> key SC_HANDLE {
-        let manager = handle::get::<ScmHandle>(raw_handle(manager))?;
+        let manager = handle::get_by_pointer::<ScmHandle>(manager)?;
         let name = marshal::read_str(name)?;
-        wait(manager.0.service(&name)).map(|service| raw_handle(new_handle(service)))
+        wait(manager.0.service(&name)).map(|service| handle::insert(ServiceHandle(service)))
     }
 
     /// Starts the service and waits until it runs. Systemd services take no arguments, so passing any yields
     /// ERROR_NOT_SUPPORTED.
     fn quorate_StartServiceW(service: SC_HANDLE, count: u32, _arguments: *const PCWSTR) -> boolean BOOL {
-        let service = handle::get::<ServiceHandle>(raw_handle(service))?;
+        let service = handle::get_by_pointer::<ServiceHandle>(service)?;
         if count > 0 {
             return Err(Fail(Win32Code::ERROR_NOT_SUPPORTED));
         }
@@ -74,7 +74,7 @@ exported! {
     /// Stops the service and waits until all its processes have exited, or only queries its status. Any other control
     /// yields ERROR_INVALID_SERVICE_CONTROL.
     fn quorate_ControlService(service: SC_HANDLE, control: u32, place: *mut ServiceStatus) -> boolean BOOL {
-        let service = handle::get::<ServiceHandle>(raw_handle(service))?;
+        let service = handle::get_by_pointer::<ServiceHandle>(service)?;
         if ![SERVICE_CONTROL_STOP, SERVICE_CONTROL_INTERROGATE].contains(&control) {
             return Err(Fail(Win32Code::ERROR_INVALID_SERVICE_CONTROL));
         }
@@ -87,7 +87,7 @@ exported! {
     }
 
     fn quorate_QueryServiceStatus(service: SC_HANDLE, place: *mut ServiceStatus) -> boolean BOOL {
-        let service = handle::get::<ServiceHandle>(raw_handle(service))?;
+        let service = handle::get_by_pointer::<ServiceHandle>(service)?;
         marshal::put_required(place, status(wait(service.0.active_state())?))?;
         Ok(true)
     }
@@ -100,7 +100,7 @@ exported! {
         size: u32,
         needed: *mut u32,
     ) -> boolean BOOL {
-        let service = handle::get::<ServiceHandle>(raw_handle(service))?;
+        let service = handle::get_by_pointer::<ServiceHandle>(service)?;
         if level != PROCESS_INFO {
             return Err(Fail(Win32Code::ERROR_INVALID_LEVEL));
         }
@@ -117,7 +117,7 @@ exported! {
 
 /// Checks that `manager` is a service manager handle, or null for the local one.
 pub fn check(manager: SC_HANDLE) -> Win32Result<()> {
-    match raw_handle(manager) {
+    match handle::from_pointer(manager) {
         0 => Ok(()),
         manager => handle::get::<ScmHandle>(manager).map(drop),
     }

@@ -5,6 +5,7 @@ use crate::boundary::{Fail, INVALID, Win32Result, check_parameter};
 use crate::ffi::mutex::lock;
 use crate::ffi::{handle, per_process};
 use crate::sys::{BOOL, CLUS_WORKER, HANDLE, SECURITY_ATTRIBUTES};
+use crate::win32::child_process::Child;
 use crate::win32::event::PollableFlag;
 use crate::win32::wait::{Waitable, wait_for_any};
 use core::ffi::c_void;
@@ -44,10 +45,10 @@ exported! {
 
     /// Resumes a thread or process that was created suspended. Returns 1 if it was suspended, otherwise 0.
     fn quorate_ResumeThread(thread: HANDLE) -> number u32 {
-        if let Ok(child) = crate::win32::child_process::get(thread) {
+        if let Ok(child) = handle::get_by_pointer::<Child>(thread) {
             return Ok(child.resume().into());
         }
-        let thread = get(thread)?;
+        let thread = handle::get_by_pointer::<Thread>(thread)?;
         let was_suspended = std::mem::take(&mut lock(&thread.startup).is_suspended);
         thread.changed.notify_all();
         Ok(was_suspended.into())
@@ -55,7 +56,7 @@ exported! {
 
     /// Returns the exit code, or STILL_ACTIVE while the thread runs.
     fn quorate_GetExitCodeThread(thread: HANDLE, code: *mut u32) -> boolean BOOL {
-        let thread = get(thread)?;
+        let thread = handle::get_by_pointer::<Thread>(thread)?;
         let exit_code = if thread.has_exited() { thread.code.load(Ordering::SeqCst) } else { STILL_ACTIVE };
         crate::ffi::marshal::put_required(code, exit_code)?;
         Ok(true)
@@ -205,10 +206,6 @@ impl Drop for Thread {
             unsafe { libc::pthread_detach(thread as libc::pthread_t) };
         }
     }
-}
-
-fn get(thread: HANDLE) -> Win32Result<Arc<Thread>> {
-    handle::get(thread.addr().cast_signed())
 }
 
 type ThreadMain = extern "C-unwind" fn(*mut c_void) -> *mut c_void;

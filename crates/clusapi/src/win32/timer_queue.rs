@@ -37,7 +37,7 @@ exported! {
         period: u32,
         _flags: u32,
     ) -> boolean BOOL {
-        let queue = if queue.is_null() { None } else { Some(handle::get::<TimerQueue>(raw_handle(queue))?) };
+        let queue = if queue.is_null() { None } else { Some(handle::get_by_pointer::<TimerQueue>(queue)?) };
         let schedule = Schedule { next: due_time(due), period: repeat_period(period), ..Schedule::default() };
         let timer = start_watch(place, schedule, None, callback, parameter)?;
         if let Some(queue) = queue {
@@ -47,7 +47,7 @@ exported! {
     }
 
     fn quorate_ChangeTimerQueueTimer(_queue: HANDLE, timer: HANDLE, due: u32, period: u32) -> boolean BOOL {
-        handle::get::<Watch>(raw_handle(timer))?.change(|schedule| {
+        handle::get_by_pointer::<Watch>(timer)?.change(|schedule| {
             schedule.next = due_time(due);
             schedule.period = repeat_period(period);
         });
@@ -57,12 +57,12 @@ exported! {
     /// Deletes a timer. With a null `completion` it does not wait, and fails with ERROR_IO_PENDING if the callback is
     /// running. An event is set once the callback has returned; INVALID_HANDLE_VALUE blocks until then.
     fn quorate_DeleteTimerQueueTimer(_queue: HANDLE, timer: HANDLE, completion: HANDLE) -> boolean BOOL {
-        cancel(&[handle::remove(raw_handle(timer))?], completion)
+        cancel(&[handle::remove(handle::from_pointer(timer))?], completion)
     }
 
     /// Deletes the queue and all its timers.
     fn quorate_DeleteTimerQueueEx(queue: HANDLE, completion: HANDLE) -> boolean BOOL {
-        let queue = handle::remove::<TimerQueue>(raw_handle(queue))?;
+        let queue = handle::remove::<TimerQueue>(handle::from_pointer(queue))?;
         // Some timers may already have been deleted.
         let timers: Vec<Arc<Watch>> = lock(&queue.0).drain(..).filter_map(|timer| handle::remove(timer).ok()).collect();
         cancel(&timers, completion)
@@ -86,12 +86,8 @@ exported! {
 
     /// Cancels a registered wait. For `completion`, see [`quorate_DeleteTimerQueueTimer`].
     fn quorate_UnregisterWaitEx(wait: HANDLE, completion: HANDLE) -> boolean BOOL {
-        cancel(&[handle::remove(raw_handle(wait))?], completion)
+        cancel(&[handle::remove(handle::from_pointer(wait))?], completion)
     }
-}
-
-fn raw_handle(handle: HANDLE) -> isize {
-    handle.addr().cast_signed()
 }
 
 fn due_time(milliseconds: u32) -> Option<Instant> {
@@ -164,7 +160,7 @@ unsafe fn start_watch(
     let args = Box::into_raw(Box::new(ThreadArgs { watch, object, callback, parameter }));
     // SAFETY: as above; `run` takes ownership of its argument.
     let started = unsafe {
-        marshal::put_required(out, std::ptr::without_provenance_mut(handle.cast_unsigned()))
+        marshal::put_required(out, handle::to_pointer(handle))
             .and_then(|()| thread.start(Routine::Plain(run, args.cast()), 0))
     };
     if let Err(fail) = started {
@@ -191,7 +187,7 @@ unsafe extern "C-unwind" fn run(args: *mut c_void) -> u32 {
 
 /// Cancels the watches and handles `completion` as the Delete and Unregister functions specify.
 fn cancel(watches: &[Arc<Watch>], completion: HANDLE) -> Win32Result<bool> {
-    let done = match raw_handle(completion) {
+    let done = match handle::from_pointer(completion) {
         0 | WAIT_FOR_CALLBACKS => None,
         event => Some(Arc::new(CompletionGuard(handle::get(event)?))),
     };
@@ -199,7 +195,7 @@ fn cancel(watches: &[Arc<Watch>], completion: HANDLE) -> Win32Result<bool> {
     for watch in watches {
         is_calling |= watch.cancel(done.clone());
     }
-    match raw_handle(completion) {
+    match handle::from_pointer(completion) {
         WAIT_FOR_CALLBACKS => watches.iter().try_for_each(|watch| watch.thread.wait(None).map(drop))?,
         0 if is_calling => return Err(Fail(Win32Code::ERROR_IO_PENDING)),
         _ => {}

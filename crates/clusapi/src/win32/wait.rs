@@ -2,7 +2,7 @@
 //! ports.
 
 use crate::boundary::{Fail, INVALID, Win32Result, check_parameter};
-use crate::ffi::handle;
+use crate::ffi::{handle, marshal};
 use crate::notify::PortSignal;
 use crate::sys::*;
 use crate::win32::child_process::Child;
@@ -29,7 +29,7 @@ const MAXIMUM_WAIT_OBJECTS: u32 = 64;
 exported! {
     /// Closes a Win32 handle. Closing does not stop a thread or process, nor close the port that an event belongs to.
     fn quorate_CloseHandle(object: HANDLE) -> boolean BOOL {
-        let number = object.addr().cast_signed();
+        let number = handle::from_pointer(object);
         let closed = CLOSERS.iter().any(|close| close(number));
         if closed { Ok(true) } else { Err(Fail(Win32Code::ERROR_INVALID_HANDLE)) }
     }
@@ -49,8 +49,8 @@ exported! {
         for_all: BOOL,
         milliseconds: u32,
     ) -> number WAIT_EVENT {
-        check_parameter(!objects.is_null() && (1..=MAXIMUM_WAIT_OBJECTS).contains(&count))?;
-        let handles = std::slice::from_raw_parts(objects, count as usize);
+        check_parameter((1..=MAXIMUM_WAIT_OBJECTS).contains(&count))?;
+        let handles = marshal::read_array(objects, count)?;
         let objects = handles.iter().map(|object| Waitable::from_handle(*object)).collect::<Win32Result<Vec<_>>>()?;
         if for_all == 0 {
             let first = wait_for_any(&objects, timeout(milliseconds))?;
@@ -96,7 +96,7 @@ pub enum Waitable {
 
 impl Waitable {
     pub fn from_handle(object: HANDLE) -> Win32Result<Waitable> {
-        let number = object.addr().cast_signed();
+        let number = handle::from_pointer(object);
         let object = handle::get(number).map(Waitable::Port);
         let object = object.or_else(|_| handle::get(number).map(Waitable::Event));
         let object = object.or_else(|_| handle::get(number).map(Waitable::Thread));
