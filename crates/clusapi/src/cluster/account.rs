@@ -25,14 +25,13 @@ exported! {
         pvcallbackarg: *const c_void,
     ) -> code u32 {
         let cluster = handle::get::<Cluster>(hcluster)?;
-        let (name, steps) = read_config(pconfig)?;
+        let (name, mut steps) = read_config(pconfig)?;
         cluster.access.require_full()?;
         let current_name = cluster.query(async |client| Ok(client.cluster().await?.name))?;
         check_parameter(name.is_none_or(|name| name.is_empty() || fold::equals(&name, &current_name)))?;
         let mut listener = progress_listener(pfnprogresscallback, pvcallbackarg);
         let mut course = Course::new(&mut listener);
         course.start(Phase::Initialize, &current_name)?;
-        let mut steps = steps;
         steps.push(BatchStep::SetValue { name: "Name".into(), value: Value::Sz(current_name.as_str().into()) });
         let recorded = cluster.change(async |client| {
             client.create_key(ACCOUNT_KEY).await?;

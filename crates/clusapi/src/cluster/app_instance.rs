@@ -2,12 +2,13 @@
 //! Versions are stored in the cluster database. The registration stays in the process, because its consumer, a file
 //! service on shared volumes, does not exist yet.
 
-use crate::boundary::{Fail, Win32Result, check_not_null, check_parameter};
+use crate::boundary::{Fail, INVALID, Win32Result, check_parameter};
 use crate::ffi::mutex::lock;
 use crate::ffi::{handle, marshal};
 use crate::session::Cluster;
 use crate::session::access::Access;
 use crate::sys::*;
+use crate::win32::child_process::CURRENT_PROCESS;
 use client::BatchStep;
 use model::{Guid, Refusal, Value, Win32Code};
 use std::collections::BTreeMap;
@@ -18,14 +19,11 @@ use std::sync::Mutex;
 const VERSIONS_KEY: &str = "AppInstanceVersions";
 /// The only CSV flag: opens are valid on the coordinator node only.
 const COORDINATOR_ONLY: u32 = 1;
-/// The pseudo handle that GetCurrentProcess returns.
-const CURRENT_PROCESS: isize = -1;
 const STATUS_SUCCESS: NTSTATUS = 0;
 /// This process registered an older version (not confirmed against WSFC).
 const STATUS_REVISION_MISMATCH: NTSTATUS = 0xC000_0059_u32.cast_signed();
 
 /// The registrations of this process.
-#[derive(Default)]
 struct Registrations {
     instance: Option<(Guid, bool)>,
     csv_flags: u32,
@@ -117,9 +115,8 @@ fn check_process(process: HANDLE) -> Win32Result<()> {
 }
 
 unsafe fn read_guid(guid: *const GUID) -> Win32Result<Guid> {
-    check_not_null(guid)?;
     // SAFETY: the caller guarantees that its pointers are valid.
-    let guid = unsafe { guid.read() };
+    let guid = unsafe { guid.as_ref() }.ok_or(INVALID)?;
     let mut bytes = [0; 16];
     bytes[..4].copy_from_slice(&guid.data1.to_be_bytes());
     bytes[4..6].copy_from_slice(&guid.data2.to_be_bytes());

@@ -1,6 +1,6 @@
 //! Quorum functions: selecting the witness resource, and checking whether a shutdown would lose quorum.
 
-use crate::boundary::{Fail, INVALID, Win32Result, check_not_null};
+use crate::boundary::{Fail, INVALID, check_not_null};
 use crate::cluster::connection::connect;
 use crate::ffi::{handle, marshal};
 use crate::session::Resource;
@@ -23,7 +23,18 @@ exported! {
         lpszdevicename: PCWSTR,
         dwmaxquologsize: u32,
     ) -> code u32 {
-        set(hresource, lpszdevicename, dwmaxquologsize)
+        let resource = handle::get::<Resource>(hresource)?;
+        resource.access.require_full()?;
+        marshal::read_opt_str(lpszdevicename)?;
+        let view = resource.query(async |client, id| client.resource(&id).await)?;
+        match dwmaxquologsize {
+            CLUS_HYBRID_QUORUM if view.type_name == PHYSICAL_DISK => resource
+                .change_with_rollback(async |client, id| client.set_disk_witness(&id, DISK_WITNESS_TIMEOUT).await),
+            CLUS_HYBRID_QUORUM => resource.change(async |client, id| client.set_witness(&id).await),
+            CLUS_NODE_MAJORITY_QUORUM if view.core => resource.change(async |client, _| client.set_witness("").await),
+            CLUS_NODE_MAJORITY_QUORUM | CLUS_LEGACY_QUORUM => Err(Fail(Win32Code::ERROR_NOT_QUORUM_CAPABLE)),
+            _ => Err(INVALID),
+        }
     }
 
     /// Reports whether quorum would survive a shutdown of the local node: CLUSTER_QUORUM_MAINTAINED or
@@ -37,22 +48,5 @@ exported! {
         })?;
         let result = if maintained { CLUSTER_QUORUM_MAINTAINED } else { CLUSTER_QUORUM_LOST };
         marshal::put_required(presult, result.cast_unsigned())
-    }
-}
-
-unsafe fn set(resource: HRESOURCE, device: PCWSTR, quorum_type: u32) -> Win32Result<()> {
-    let resource = handle::get::<Resource>(resource)?;
-    resource.access.require_full()?;
-    // SAFETY: the caller guarantees that its pointers are valid.
-    unsafe { marshal::read_opt_str(device) }?;
-    let view = resource.query(async |client, id| client.resource(&id).await)?;
-    match quorum_type {
-        CLUS_HYBRID_QUORUM if view.type_name == PHYSICAL_DISK => {
-            resource.change_with_rollback(async |client, id| client.set_disk_witness(&id, DISK_WITNESS_TIMEOUT).await)
-        }
-        CLUS_HYBRID_QUORUM => resource.change(async |client, id| client.set_witness(&id).await),
-        CLUS_NODE_MAJORITY_QUORUM if view.core => resource.change(async |client, _| client.set_witness("").await),
-        CLUS_NODE_MAJORITY_QUORUM | CLUS_LEGACY_QUORUM => Err(Fail(Win32Code::ERROR_NOT_QUORUM_CAPABLE)),
-        _ => Err(INVALID),
     }
 }

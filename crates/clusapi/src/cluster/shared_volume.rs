@@ -170,8 +170,7 @@ fn uuid_from_kernel(mount_point: &Path) -> Option<String> {
     if result != 0 || uuid.length != 16 || uuid.bytes == [0; 16] {
         return None;
     }
-    let digits = model::to_hex(&uuid.bytes);
-    Some([&digits[..8], &digits[8..12], &digits[12..16], &digits[16..20], &digits[20..]].join("-"))
+    Some(model::Guid(uuid.bytes).to_string())
 }
 
 fn uuid_from_udev(mount_point: &Path) -> Option<String> {

@@ -3,7 +3,7 @@
 use super::call::{Call, Output};
 use super::code::{Code, code, notification, unsupported};
 use super::forward::on_node;
-use super::resource_type::{NETWORK_NAME, class_of, no_checkpoints, required_by};
+use super::resource_type::{class_of, no_checkpoints, required_by};
 use super::{checkpoint, fault_domain, object_info, properties, reasons, volume, witness};
 use crate::boundary::{Fail, INVALID, Win32Result, check_parameter};
 use crate::properties::encoding;
@@ -12,7 +12,7 @@ use client::{PropertyScope, PropertyView, ResourceTypeView, ResourceView};
 use model::dependency::Expression;
 use model::{SET_BACKUP_MODE, Win32Code, fold};
 use resource_schema::control_codes as known;
-use resource_schema::{CAN_BE_QUORUM, NetworkNames, REGISTER_DNS_RECORDS, RENEW_LEASE};
+use resource_schema::{CAN_BE_QUORUM, NETWORK_NAME, NetworkNames, REGISTER_DNS_RECORDS, RENEW_LEASE};
 use std::collections::BTreeSet;
 
 /// The control codes, in the order of the WSFC reference.

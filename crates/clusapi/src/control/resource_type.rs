@@ -8,6 +8,7 @@ use crate::boundary::{Fail, Win32Result};
 use crate::properties::encoding;
 use client::{PropertyScope, ResourceTypeView};
 use model::{Win32Code, fold, name};
+use resource_schema::NETWORK_NAME;
 use resource_schema::control_codes as known;
 
 /// The control codes, in the order of the WSFC reference.
@@ -80,8 +81,6 @@ pub const CODES: &[Code] = &[
     unsupported("RESOURCE_TYPE_RESUME_IO", 0x0250_0042, reasons::UNSUPPORTED_IN_WSFC),
 ];
 
-/// Name of the Network Name resource type.
-pub const NETWORK_NAME: &str = "Network Name";
 /// CLUSPROP_SYNTAX_RESCLASS, and the end mark of a value list.
 const RESOURCE_CLASS: u32 = 0x0002_0002;
 const END_MARK: u32 = 0;

@@ -16,9 +16,6 @@ use flags::v1;
 use port::{Event, Filter, Port, Registration, Subject};
 use std::sync::Arc;
 
-/// The object behind an HCHANGE.
-pub struct PortHandle(Arc<Port>);
-
 /// The object behind a port's event HANDLE.
 pub struct PortSignal(pub Arc<Port>);
 
@@ -51,7 +48,7 @@ exported! {
 
     /// Closes the port and wakes its waiters.
     fn CloseClusterNotifyPort(hchange: HCHANGE) -> boolean BOOL {
-        handle::remove::<PortHandle>(hchange)?.0.close();
+        handle::remove::<Port>(hchange)?.close();
         Ok(true)
     }
 
@@ -154,7 +151,7 @@ exported! {
     /// Returns a waitable handle that is signalled while the port has an event. It belongs to the port and is closed
     /// with it.
     fn GetNotifyEventHandle(hchange: HCHANGE, lphtargetevent: *mut HANDLE) -> code u32 {
-        let port = Arc::clone(&handle::get::<PortHandle>(hchange)?.0);
+        let port = handle::get::<Port>(hchange)?;
         check_not_null(lphtargetevent)?;
         let signal = port.signal_handle();
         marshal::put_required(lphtargetevent, handle::to_pointer(signal))
@@ -163,7 +160,7 @@ exported! {
 
 /// Resolves a port handle and checks its version.
 fn port(handle: HCHANGE, is_v2: bool) -> Win32Result<Arc<Port>> {
-    let port = Arc::clone(&handle::get::<PortHandle>(handle)?.0);
+    let port = handle::get::<Port>(handle)?;
     if port.is_v2 == is_v2 { Ok(port) } else { Err(INVALID) }
 }
 
@@ -194,7 +191,7 @@ fn create(
             add(&port, &cluster, Registration::new(cluster_handle, key, filter, Subject::Everything))?;
         }
     }
-    Ok(if is_new { handle::insert(PortHandle(port)) } else { port_handle })
+    Ok(if is_new { handle::insert_shared(port) } else { port_handle })
 }
 
 /// Adds a registration. Every event after this returns is delivered.

@@ -7,16 +7,14 @@ use crate::boundary::{Fail, Win32Result};
 use crate::ffi::handle;
 use crate::ffi::mutex::lock;
 use crate::ffi::per_process::PerProcess;
+use crate::win32::wait::timeout;
 use client::{Notification, object_type};
 use model::{ResourceState, Win32Code};
 use rustix::event::{EventfdFlags, eventfd};
 use std::collections::{BTreeSet, HashSet, VecDeque};
 use std::os::fd::{AsFd, BorrowedFd, OwnedFd};
 use std::sync::{Arc, Condvar, Mutex, PoisonError, Weak};
-use std::time::{Duration, Instant};
-
-/// No time limit.
-const INFINITE: u32 = u32::MAX;
+use std::time::Instant;
 
 /// All open ports, so that they can be notified when a handle is closed.
 static PORTS: PerProcess<Mutex<Vec<Weak<Port>>>> = PerProcess::new(Mutex::default);
@@ -145,6 +143,7 @@ pub struct Event {
     pub buffer: Vec<u8>,
 }
 
+/// The object behind an HCHANGE.
 pub struct Port {
     /// True if the port uses V2 filters.
     pub is_v2: bool,
@@ -306,7 +305,7 @@ impl Port {
 
     /// Waits for the next event and passes it to `consume`. If that fails, the event stays queued.
     pub fn next(&self, timeout_ms: u32, consume: impl FnOnce(&Event) -> Win32Result<()>) -> Win32Result<()> {
-        let deadline = (timeout_ms != INFINITE).then(|| Instant::now() + Duration::from_millis(timeout_ms.into()));
+        let deadline = timeout(timeout_ms).map(|timeout| Instant::now() + timeout);
         let mut state = lock(&self.state);
         loop {
             if state.closed {
@@ -360,6 +359,7 @@ pub fn handle_closed(handle: isize) {
 #[cfg(test)]
 mod tests {
     use super::*;
+    use crate::sys::INFINITE;
 
     fn notification(object_type: u32, flag: u64, id: &str, name: &str, buffer: &[u8]) -> Notification {
         let (object_id, name, buffer) = (id.into(), name.into(), buffer.to_vec());

@@ -8,6 +8,7 @@ use crate::sys::*;
 use client::{Object, PropertyScope, PropertyView, ResourceView};
 use model::fold::{self, fold};
 use model::{Win32Code, dependency};
+use resource_schema::NETWORK_NAME;
 use std::collections::BTreeSet;
 
 exported! {
@@ -54,12 +55,7 @@ exported! {
         let dependent = all.by_id(&resource.id)?;
         Ok(dependent.id != provider.id && !all.depends_on(dependent, provider)? && !all.depends_on(provider, dependent)?)
     }
-}
 
-/// Name of the Network Name resource type.
-pub const NETWORK_NAME: &str = "Network Name";
-
-exported! {
     /// Returns the Name property of the Network Name that the resource depends on: the first direct provider, otherwise
     /// an indirect one.
     fn GetClusterResourceNetworkName(hresource: HRESOURCE, lpbuffer: PWSTR, nsize: *mut u32) -> boolean BOOL {

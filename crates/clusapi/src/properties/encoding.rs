@@ -85,11 +85,9 @@ pub fn find_number(views: &[PropertyView], name: &str) -> Option<u32> {
 
 /// Returns the syntax from the property table, which may be more specific than the value's own type.
 fn table_syntax(kind: ObjectKind, scope: PropertyScope, name: &str) -> Option<Syntax> {
-    match (scope, table_kind(kind)) {
-        (PropertyScope::Common, Some(object_kind)) => {
-            property::find(property::table(object_kind), name).map(|row| row.syntax)
-        }
-        _ => None,
+    match scope {
+        PropertyScope::Common => property::find(property::table(kind), name).map(|row| row.syntax),
+        PropertyScope::Private => None,
     }
 }
 
@@ -162,21 +160,6 @@ fn value_syntax(value: &Value) -> Syntax {
         Value::MultiSz(_) => Syntax::MultiSz,
         Value::Qword(_) => Syntax::Qword,
     }
-}
-
-fn table_kind(kind: ObjectKind) -> Option<ObjectKind> {
-    Some(match kind {
-        ObjectKind::Cluster => ObjectKind::Cluster,
-        ObjectKind::Node => ObjectKind::Node,
-        ObjectKind::Group => ObjectKind::Group,
-        ObjectKind::Resource => ObjectKind::Resource,
-        ObjectKind::ResourceType => ObjectKind::ResourceType,
-        ObjectKind::Network => ObjectKind::Network,
-        ObjectKind::NetworkInterface => ObjectKind::NetworkInterface,
-        ObjectKind::GroupSet => ObjectKind::GroupSet,
-        ObjectKind::AffinityRule => ObjectKind::AffinityRule,
-        _ => return None,
-    })
 }
 
 /// Parses the instructions of a request: one value per resource type name. A null or empty buffer means none, and a

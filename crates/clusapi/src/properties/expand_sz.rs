@@ -27,17 +27,10 @@ fn expand_with(text: &str, value: impl Fn(&str) -> Option<String>) -> String {
     while let Some((before, after)) = rest.split_once('%') {
         expanded.push_str(before);
         let name = after.split_once('%').filter(|(name, _)| !name.is_empty());
-        match name.and_then(|(name, after)| Some((value(name)?, after))) {
-            Some((value, after)) => {
-                expanded.push_str(&value);
-                rest = after;
-            }
-            // The next `%` may start a reference.
-            None => {
-                expanded.push('%');
-                rest = after;
-            }
-        }
+        // Unless this `%` starts a reference, the next one may.
+        let (text, after) = name.and_then(|(name, after)| Some((value(name)?, after))).unwrap_or(("%".into(), after));
+        expanded.push_str(&text);
+        rest = after;
     }
     expanded + rest
 }

@@ -19,8 +19,6 @@ const RECONNECT_DELAY: Duration = Duration::from_millis(250);
 const POLL_INTERVAL: Duration = Duration::from_secs(1);
 
 /// The object behind an HREGBATCHPORT.
-struct BatchPort(Arc<Port>);
-
 #[derive(Default)]
 struct Port {
     state: Mutex<State>,
@@ -61,7 +59,7 @@ exported! {
         })?;
         let port = Arc::new(Port::default());
         runtime::spawn(forward_batches(Arc::downgrade(&port), client, watch, path));
-        marshal::put_required(phbatchnotifyport, handle::insert(BatchPort(port)))
+        marshal::put_required(phbatchnotifyport, handle::insert_shared(port))
     }
 
     /// Waits for the next batch. Returns ERROR_NO_MORE_ITEMS if the port is closed meanwhile. After a lost connection
@@ -70,7 +68,7 @@ exported! {
         hbatchnotify: HREGBATCHPORT,
         phbatchnotification: *mut HREGBATCHNOTIFICATION,
     ) -> long i32 {
-        let port = Arc::clone(&handle::get::<BatchPort>(hbatchnotify)?.0);
+        let port = handle::get::<Port>(hbatchnotify)?;
         marshal::put_required(phbatchnotification, 0)?;
         let commands = port.next()?.iter().map(record).collect();
         marshal::put_required(phbatchnotification, handle::insert(BatchNotification { commands, next: Mutex::new(0) }))
@@ -102,7 +100,7 @@ exported! {
 
     /// Closes the port and wakes its waiters. Notifications already retrieved stay valid.
     fn ClusterRegCloseBatchNotifyPort(hbatchnotifyport: HREGBATCHPORT) -> long i32 {
-        handle::remove::<BatchPort>(hbatchnotifyport)?.0.close();
+        handle::remove::<Port>(hbatchnotifyport)?.close();
         Ok(())
     }
 }
@@ -121,16 +119,10 @@ impl Port {
     }
 
     fn next(&self) -> Win32Result<Vec<BatchRecord>> {
-        let mut state = lock(&self.state);
-        loop {
-            if state.closed {
-                return Err(Fail(Win32Code::ERROR_NO_MORE_ITEMS));
-            }
-            if let Some(item) = state.queue.pop_front() {
-                return item;
-            }
-            state = self.changed.wait(state).unwrap_or_else(PoisonError::into_inner);
-        }
+        let ready = self.changed.wait_while(lock(&self.state), |state| !state.closed && state.queue.is_empty());
+        let mut state = ready.unwrap_or_else(PoisonError::into_inner);
+        let item = if state.closed { None } else { state.queue.pop_front() };
+        item.unwrap_or(Err(Fail(Win32Code::ERROR_NO_MORE_ITEMS)))
     }
 }
 

@@ -62,24 +62,20 @@ exported! {
         securityinformation: u32,
         psecuritydescriptor: PSECURITY_DESCRIPTOR,
     ) -> long i32 {
-        set(hkey, securityinformation, psecuritydescriptor)
-    }
-}
-
-unsafe fn set(key: HKEY, parts: u32, descriptor: PSECURITY_DESCRIPTOR) -> Win32Result<()> {
-    let key = key::get(key)?;
-    let parts = check_parts(parts)?;
-    key.cluster.access.require_full()?;
-    for (mask, right) in
-        [(part::DACL, WRITE_DAC), (part::OWNER | part::GROUP, WRITE_OWNER), (part::SACL, ACCESS_SYSTEM_SECURITY)]
-    {
-        if parts & mask != 0 {
-            key.require(right)?;
+        let key = key::get(hkey)?;
+        let parts = check_parts(securityinformation)?;
+        key.cluster.access.require_full()?;
+        for (mask, right) in
+            [(part::DACL, WRITE_DAC), (part::OWNER | part::GROUP, WRITE_OWNER), (part::SACL, ACCESS_SYSTEM_SECURITY)]
+        {
+            if parts & mask != 0 {
+                key.require(right)?;
+            }
         }
+        let bytes = read_descriptor(psecuritydescriptor.cast())?;
+        let set = key.cluster.change(async |client| client.set_key_security(&key.path, Some(bytes), parts).await);
+        key.check_deleted(set)
     }
-    // SAFETY: the caller guarantees that its pointers are valid.
-    let bytes = unsafe { read_descriptor(descriptor.cast()) }?;
-    key.check_deleted(key.cluster.change(async |client| client.set_key_security(&key.path, Some(bytes), parts).await))
 }
 
 fn check_parts(parts: u32) -> Win32Result<u32> {

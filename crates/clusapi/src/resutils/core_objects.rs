@@ -2,13 +2,13 @@
 
 use crate::boundary::Win32Result;
 use crate::ffi::{handle, marshal};
-use crate::objects::resource_dependencies::NETWORK_NAME;
 use crate::resutils::dependency_search::{ResourceClass, find_provider};
 use crate::session::access::Access;
 use crate::session::{Cluster, Group, ObjectHandle, Opened, Resource};
 use crate::sys::*;
 use client::GroupView;
 use model::{Win32Code, fold};
+use resource_schema::NETWORK_NAME;
 
 exported! {
     /// Opens the cluster's name resource, its first address resource and the witness. A resource that does not exist

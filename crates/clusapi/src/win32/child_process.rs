@@ -19,7 +19,7 @@ use std::sync::atomic::{AtomicBool, Ordering};
 
 const STILL_ACTIVE: u32 = 259;
 /// The pseudo handle that GetCurrentProcess returns.
-const CURRENT_PROCESS: isize = -1;
+pub const CURRENT_PROCESS: isize = -1;
 /// As in shells, the exit code of a process killed by a signal is this plus the signal number.
 const SIGNAL_EXIT_BASE: u32 = 128;
 

@@ -7,7 +7,7 @@ use crate::ffi::{handle, marshal};
 use crate::sys::*;
 use crate::win32::child_process::Child;
 use crate::win32::command_line::split;
-use crate::win32::file::File;
+use crate::win32::file::{File, from_errno};
 use core::ffi::{c_char, c_int, c_void};
 use model::Win32Code;
 use rustix::fs::{Access, access};
@@ -228,7 +228,7 @@ impl SpawnRequest {
         let child = Child::started(pid, self.leads_group, is_suspended.then_some(resume_write))?;
         let mut code = [0; 4];
         if !is_suspended && rustix::io::retry_on_intr(|| rustix::io::read(&error_read, &mut code)) == Ok(code.len()) {
-            return Err(Fail(crate::win32::file::errno_code(Errno::from_raw_os_error(i32::from_ne_bytes(code)))));
+            return Err(from_errno(Errno::from_raw_os_error(i32::from_ne_bytes(code))));
         }
         Ok(child)
     }

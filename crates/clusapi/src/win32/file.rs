@@ -60,7 +60,7 @@ exported! {
         if reports_existing {
             set_last_error(if exists { Win32Code::ERROR_ALREADY_EXISTS.number() } else { 0 });
         }
-        Ok(handle::insert(File::new(file)))
+        Ok(handle::insert(File(file)))
     }
 
     /// Blocks until data is available. At the end, a file returns 0 bytes and a pipe fails with ERROR_BROKEN_PIPE.
@@ -128,7 +128,7 @@ exported! {
         check_parameter(!reading.is_null() && !writing.is_null())?;
         let (from, to) = pipe_with(PipeFlags::CLOEXEC).map_err(from_errno)?;
         for (out, end) in [(reading, from), (writing, to)] {
-            out.write(handle::to_pointer(handle::insert(File::new(end))));
+            out.write(handle::to_pointer(handle::insert(File(end))));
         }
         Ok(true)
     }
@@ -164,10 +164,6 @@ exported! {
 pub struct File(OwnedFd);
 
 impl File {
-    fn new(file: OwnedFd) -> File {
-        File(file)
-    }
-
     pub fn descriptor(&self) -> BorrowedFd<'_> {
         self.0.as_fd()
     }
@@ -209,7 +205,7 @@ fn get(file: HANDLE, overlapped: *const c_void) -> Win32Result<Arc<File>> {
 fn std_handle(number: i32) -> isize {
     // SAFETY: the descriptor is only duplicated, which fails if it is not open.
     let open = unsafe { BorrowedFd::borrow_raw(number) };
-    rustix::io::fcntl_dupfd_cloexec(open, 3).map_or(0, |copy| handle::insert(File::new(copy)))
+    rustix::io::fcntl_dupfd_cloexec(open, 3).map_or(0, |copy| handle::insert(File(copy)))
 }
 
 /// Reads a path and converts the backslashes that Windows programs use to slashes.
@@ -253,13 +249,9 @@ impl Disposition {
     }
 }
 
-fn from_errno(error: Errno) -> Fail {
-    Fail(errno_code(error))
-}
-
 /// Maps an errno to a Win32 code.
-pub fn errno_code(error: Errno) -> Win32Code {
-    match error {
+pub fn from_errno(error: Errno) -> Fail {
+    Fail(match error {
         Errno::NOENT => Win32Code::ERROR_FILE_NOT_FOUND,
         Errno::NOTDIR => Win32Code::ERROR_PATH_NOT_FOUND,
         Errno::ACCESS | Errno::PERM | Errno::ROFS | Errno::ISDIR | Errno::TXTBSY => Win32Code::ERROR_ACCESS_DENIED,
@@ -271,7 +263,7 @@ pub fn errno_code(error: Errno) -> Win32Code {
         Errno::PIPE => BROKEN_PIPE,
         Errno::NOEXEC => BAD_EXE_FORMAT,
         _ => GEN_FAILURE,
-    }
+    })
 }
 
 #[cfg(test)]

@@ -2,6 +2,7 @@
 //! event is signalled. So it can be polled like any other event, and it disappears when no process has it open.
 
 use crate::boundary::{Fail, Win32Result};
+use crate::win32::file::from_errno;
 use model::Win32Code;
 use rustix::fs::{
     AtFlags, FlockOperation, Mode, OFlags, fchmod, flock, fstat, mkdir, mkfifoat, open, openat, unlinkat,
@@ -98,10 +99,6 @@ impl DirLock {
         rustix::io::retry_on_intr(|| flock(dir.as_fd(), FlockOperation::LockExclusive)).map_err(from_errno)?;
         Ok(DirLock(dir))
     }
-}
-
-fn from_errno(error: Errno) -> Fail {
-    Fail(crate::win32::file::errno_code(error))
 }
 
 /// Converts an event name to a file name. There is one namespace, so `Global\` and `Local\` are equivalent.

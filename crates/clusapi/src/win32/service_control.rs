@@ -5,6 +5,7 @@ use crate::boundary::{Fail, Win32Result, check_not_null};
 use crate::ffi::{handle, marshal};
 use crate::resutils::system_service::{ServiceHandle, wait};
 use crate::sys::*;
+use crate::win32::computer_name::host_name;
 use model::{Win32Code, fold};
 use systemd::{ActiveState, Service, Systemd};
 
@@ -124,13 +125,11 @@ pub fn check(manager: SC_HANDLE) -> Win32Result<()> {
 }
 
 fn is_local_machine(machine: &str) -> bool {
-    let host = rustix::system::uname();
-    let host = host.nodename().to_string_lossy();
     let label = |name: &str| name.split('.').next().unwrap_or_default().to_owned();
     machine.is_empty()
         || machine == "."
         || fold::equals(machine, "localhost")
-        || fold::equals(&label(machine), &label(&host))
+        || fold::equals(&label(machine), &label(&host_name()))
 }
 
 fn status_with_process(service: &Service) -> Win32Result<ServiceStatusProcess> {

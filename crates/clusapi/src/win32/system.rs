@@ -4,6 +4,7 @@ use crate::boundary::{last_error, set_last_error};
 use crate::ffi::mutex::lock;
 use crate::registry::key;
 use crate::sys;
+use crate::win32::wait::timeout;
 use core::ffi::{CStr, c_char, c_void};
 use model::Win32Code;
 use std::collections::BTreeMap;
@@ -62,11 +63,7 @@ pub unsafe extern "system" fn quorate_LocalFree(memory: sys::HLOCAL) -> sys::HLO
 
 #[unsafe(no_mangle)]
 pub unsafe extern "system" fn quorate_Sleep(milliseconds: u32) {
-    std::thread::sleep(if milliseconds == sys::INFINITE {
-        Duration::MAX
-    } else {
-        Duration::from_millis(milliseconds.into())
-    });
+    std::thread::sleep(timeout(milliseconds).unwrap_or(Duration::MAX));
 }
 
 /// Returns the milliseconds since the machine has started.
