@@ -60,11 +60,8 @@ impl Client {
     }
 
     async fn try_name_server(&self, request: TryNameServerRequest) -> Result<(), Refusal> {
-        let call = |mut rpc: crate::connection::Rpc| {
-            let request = request.clone();
-            async move { rpc.try_name_server(request).await }
-        };
-        self.call(call).await?.refusal.map_or(Ok(()), |refusal| Err(refusal.into()))
+        let reply = self.call(request, async |mut rpc, request| rpc.try_name_server(request).await).await?;
+        reply.refusal.map_or(Ok(()), |refusal| Err(refusal.into()))
     }
 
     /// Sets the DNS server at which names are registered from now on; they are removed together with their resources.

@@ -24,7 +24,7 @@ impl Client {
     /// Returns a login URL for a browser on the connected service's machine, with the same rights as this client. The
     /// URL is valid for one use within ten minutes.
     pub async fn open_page(&self) -> Result<String, Refusal> {
-        let reply = self.call(|mut rpc| async move { rpc.open_page(OpenPageRequest {}).await }).await?;
+        let reply = self.call(OpenPageRequest {}, async |mut rpc, request| rpc.open_page(request).await).await?;
         match reply.refusal {
             Some(refusal) => Err(refusal.into()),
             None => Ok(reply.url),

@@ -129,13 +129,13 @@ impl Client {
         &self.connection.state_pool
     }
 
-    /// Retries `call` until it gets a response. The call must be idempotent and read-only; use [`Client::change`] for
-    /// changes.
-    pub(crate) async fn call<T, F>(&self, call: impl Fn(Rpc) -> F) -> Result<T, Refusal>
+    /// Retries `call`, each time with a copy of `request`, until it gets a response. The call must be idempotent and
+    /// read-only; use [`Client::change`] for changes.
+    pub(crate) async fn call<R: Clone, T, F>(&self, request: R, call: impl Fn(Rpc, R) -> F) -> Result<T, Refusal>
     where
         F: Future<Output = Result<Response<T>, Status>>,
     {
-        self.call_on_channel(|channel| call(rpc(channel))).await
+        self.call_on_channel(|channel| call(rpc(channel), request.clone())).await
     }
 
     /// Like [`Client::call`], for another gRPC service on the same channel.

@@ -55,7 +55,8 @@ impl Client {
 
     /// Finds a text in the names and property values of objects, regardless of case. Passwords never match.
     pub async fn search(&self, text: &str, limit: u32) -> Result<SearchReply, Refusal> {
-        self.call(|mut rpc| async move { rpc.search(SearchRequest { text: text.into(), limit }).await }).await
+        let request = SearchRequest { text: text.into(), limit };
+        self.call(request, async |mut rpc, request| rpc.search(request).await).await
     }
 
     /// Returns the newest `limit` configuration changes with a number above `after`, oldest first. A `limit` of 0

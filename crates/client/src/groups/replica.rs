@@ -31,10 +31,6 @@ impl Client {
             request_id: request_id_to_wire(new_request_id()),
             reason: reason_to_wire(self.reason.as_ref()),
         };
-        let reply = self.call(|mut rpc| {
-            let request = request.clone();
-            async move { rpc.replicate(request).await }
-        });
-        Ok(reply.await?.json)
+        Ok(self.call(request, async |mut rpc, request| rpc.replicate(request).await).await?.json)
     }
 }

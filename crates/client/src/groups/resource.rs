@@ -51,11 +51,7 @@ impl Client {
         if self.is_planning() {
             return Err(cannot_be_planned());
         }
-        let call = |mut rpc: crate::connection::Rpc| {
-            let request = request.clone();
-            async move { rpc.control_resource(request).await }
-        };
-        self.call(call).await
+        self.call(request, async |mut rpc, request| rpc.control_resource(request).await).await
     }
 
     /// Confirms that nothing is left of a resource that the cluster has failed to stop, so that it can start again or be

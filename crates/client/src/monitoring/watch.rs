@@ -81,12 +81,7 @@ impl Client {
     /// types. Everything that happens after this call returns is reported.
     pub async fn watch(&self, object_types: &[u32]) -> Result<Watch, Refusal> {
         let request = WatchRequest { object_types: object_types.to_vec() };
-        let stream = self
-            .call(|mut rpc| {
-                let request = request.clone();
-                async move { rpc.watch(request).await }
-            })
-            .await?;
+        let stream = self.call(request, async |mut rpc, request| rpc.watch(request).await).await?;
         Ok(Watch { stream, client: self.clone() })
     }
 
@@ -94,12 +89,7 @@ impl Client {
     /// returns are reported; earlier ones are not.
     pub async fn watch_batches(&self, path: &str) -> Result<BatchWatch, Refusal> {
         let request = WatchBatchesRequest { path: path.into() };
-        let stream = self
-            .call(|mut rpc| {
-                let request = request.clone();
-                async move { rpc.watch_batches(request).await }
-            })
-            .await?;
+        let stream = self.call(request, async |mut rpc, request| rpc.watch_batches(request).await).await?;
         Ok(BatchWatch { stream, client: self.clone() })
     }
 
@@ -110,7 +100,8 @@ impl Client {
     }
 
     async fn open_events(&self, after_sequence: u64) -> Result<Streaming<EventView>, Refusal> {
-        self.call(|mut rpc| async move { rpc.watch_events(WatchEventsRequest { after_sequence }).await }).await
+        let request = WatchEventsRequest { after_sequence };
+        self.call(request, async |mut rpc, request| rpc.watch_events(request).await).await
     }
 }
 
@@ -133,12 +124,7 @@ impl Client {
     /// secrets.
     pub async fn resource_log(&self, resource: &str, lines: u32, follow: bool) -> Result<ResourceLog, Refusal> {
         let request = ResourceLogRequest { resource: resource.into(), lines, follow };
-        let stream = self
-            .call(|mut rpc| {
-                let request = request.clone();
-                async move { rpc.resource_log(request).await }
-            })
-            .await?;
+        let stream = self.call(request, async |mut rpc, request| rpc.resource_log(request).await).await?;
         Ok(ResourceLog { stream, client: self.clone() })
     }
 }

@@ -1,12 +1,11 @@
 //! Hand-over: replaces the local service with the installed binary while the node's resources keep running.
 
 use crate::Client;
+use crate::connection::rpc;
 use crate::request::decode_reply;
 use crate::request::plan::cannot_be_planned;
 use model::level::SUPPORTED_VERSIONS;
 use model::{Refusal, Win32Code};
-use proto::MESSAGE_BYTES_MAX;
-use proto::client::cluster_client::ClusterClient;
 use proto::client::{HandOverRequest, LocalStatus};
 use std::sync::atomic::Ordering;
 use std::time::Duration;
@@ -28,10 +27,7 @@ impl Client {
             return Err(cannot_be_planned());
         }
         let before = self.status().await?;
-        let request = self.call_once(|channel| async {
-            let mut rpc = ClusterClient::new(channel).max_decoding_message_size(MESSAGE_BYTES_MAX);
-            rpc.hand_over(HandOverRequest {}).await
-        });
+        let request = self.call_once(|channel| async { rpc(channel).hand_over(HandOverRequest {}).await });
         // A connection error is expected: the old program closes the connection when it is replaced.
         if let Ok(reply) = request.await
             && let Err(refusal) = decode_reply(reply)

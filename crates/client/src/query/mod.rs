@@ -3,6 +3,7 @@
 pub(crate) mod items;
 pub(crate) mod states;
 
+use crate::connection::Rpc;
 use crate::request::decode_failed;
 use crate::{Client, Object};
 use model::{Refusal, Value, Win32Code};
@@ -82,7 +83,7 @@ macro_rules! one {
 impl Client {
     /// Returns the local status of the connected service. Works without quorum.
     pub async fn status(&self) -> Result<LocalStatus, Refusal> {
-        self.call(|mut rpc| async move { rpc.status(StatusRequest {}).await }).await
+        self.call(StatusRequest {}, async |mut rpc, request| rpc.status(request).await).await
     }
 
     /// Runs the validation checks and returns the result of each. They look for anything that would keep the cluster
@@ -97,7 +98,7 @@ impl Client {
     }
 
     pub(crate) async fn findings(&self, request: ValidateRequest) -> Result<Vec<Finding>, Refusal> {
-        let reply = self.call(|mut rpc| async move { rpc.validate(request).await }).await?;
+        let reply = self.call(request, async |mut rpc, request| rpc.validate(request).await).await?;
         Ok(reply.findings)
     }
 
@@ -282,23 +283,18 @@ impl Client {
     /// Like [`Client::query`], for a result that may not fit in one message. All chunks come from the same state: if
     /// the connection is lost before the last one, the whole query is retried.
     pub(crate) async fn query_in_pieces(&self, query: Query) -> Result<Vec<Wire>, Refusal> {
-        let request = self.query_request(query);
-        let replies = self
-            .call(|mut rpc| {
-                let request = request.clone();
-                async move {
-                    let mut chunks = rpc.query_in_pieces(request).await?.into_inner();
-                    let mut replies = Vec::<QueryReply>::new();
-                    while let Some(reply) = chunks.message().await? {
-                        replies.push(reply);
-                    }
-                    match replies.last() {
-                        Some(last) if !last.more => Ok(Response::new(replies)),
-                        _ => Err(Status::aborted("the response ended before its last chunk")),
-                    }
-                }
-            })
-            .await?;
+        let read_all = async |mut rpc: Rpc, request: QueryRequest| {
+            let mut chunks = rpc.query_in_pieces(request).await?.into_inner();
+            let mut replies = Vec::<QueryReply>::new();
+            while let Some(reply) = chunks.message().await? {
+                replies.push(reply);
+            }
+            match replies.last() {
+                Some(last) if !last.more => Ok(Response::new(replies)),
+                _ => Err(Status::aborted("the response ended before its last chunk")),
+            }
+        };
+        let replies = self.call(self.query_request(query), read_all).await?;
         replies.into_iter().map(|reply| self.unwrap_reply(reply)).collect()
     }
 
@@ -317,11 +313,7 @@ impl Client {
 
     pub(crate) async fn query_reply(&self, query: Query) -> Result<QueryReply, Refusal> {
         let request = self.query_request(query);
-        self.call(|mut rpc| {
-            let request = request.clone();
-            async move { rpc.query(request).await }
-        })
-        .await
+        self.call(request, async |mut rpc, request| rpc.query(request).await).await
     }
 }
 

@@ -75,24 +75,14 @@ impl Client {
             return Ok(vec![0; data.len()]);
         }
         let request = crypt_request(container, data)?;
-        let reply = self
-            .call(|mut rpc| {
-                let request = request.clone();
-                async move { rpc.encrypt(request).await }
-            })
-            .await?;
+        let reply = self.call(request, async |mut rpc, request| rpc.encrypt(request).await).await?;
         crypt_result(reply)
     }
 
     /// Decrypts `data`. Fails with ERROR_INVALID_DATA if it was modified or was encrypted for another container.
     pub async fn decrypt(&self, container: &CryptContainer, data: &[u8]) -> Result<Vec<u8>, Refusal> {
         let request = crypt_request(container, data)?;
-        let reply = self
-            .call(|mut rpc| {
-                let request = request.clone();
-                async move { rpc.decrypt(request).await }
-            })
-            .await?;
+        let reply = self.call(request, async |mut rpc, request| rpc.decrypt(request).await).await?;
         crypt_result(reply)
     }
 

@@ -70,7 +70,7 @@ impl NewDisk {
 impl Client {
     /// Returns the disks that the nodes see, and the nodes that could not be queried. Works without quorum.
     pub async fn disks(&self) -> Result<DisksReply, Refusal> {
-        self.call(|mut rpc| async move { rpc.disks(DisksRequest {}).await }).await
+        self.call(DisksRequest {}, async |mut rpc, request| rpc.disks(request).await).await
     }
 
     /// Creates an offline resource for the disk and returns its id.

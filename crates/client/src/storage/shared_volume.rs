@@ -29,7 +29,7 @@ fn is_on_all_nodes(volume: &Volume) -> bool {
 impl Client {
     /// Returns the shared volumes and their state on each node. Works without quorum.
     pub async fn volumes(&self) -> Result<VolumesReply, Refusal> {
-        self.call(|mut rpc| async move { rpc.volumes(VolumesRequest {}).await }).await
+        self.call(VolumesRequest {}, async |mut rpc, request| rpc.volumes(request).await).await
     }
 
     /// Finds a shared volume by its name, its path, or the name or id of its disk.

@@ -44,7 +44,7 @@ pub struct Restored {
 impl Client {
     /// Returns the verified contents of a backup file: a consistent snapshot of the configuration.
     pub async fn backup(&self) -> Result<Vec<u8>, Refusal> {
-        let mut chunks = self.call(|mut rpc| async move { rpc.backup(BackupRequest {}).await }).await?;
+        let mut chunks = self.call(BackupRequest {}, async |mut rpc, request| rpc.backup(request).await).await?;
         let mut file = Vec::new();
         while let Some(chunk) = chunks.message().await.map_err(|status| self.refusal(&status))? {
             file.extend_from_slice(&chunk.data);
