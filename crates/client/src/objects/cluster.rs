@@ -1,6 +1,6 @@
 //! Handle for a cluster.
 
-use super::{Group, HasProperties, Node, NotificationStream, Resource};
+use super::{Group, Node, NotificationStream, Resource};
 use crate::{Client, ClusterView, Endpoint, ItemView, ItemsQuery, Object, ObjectKind};
 use model::{Refusal, group_type};
 
@@ -10,7 +10,7 @@ use model::{Refusal, group_type};
 /// one remain valid.
 #[derive(Clone, Debug)]
 pub struct Cluster {
-    client: Client,
+    pub(super) client: Client,
 }
 
 impl From<Client> for Cluster {
@@ -19,17 +19,11 @@ impl From<Client> for Cluster {
     }
 }
 
-impl HasProperties for Cluster {
-    fn client(&self) -> &Client {
-        &self.client
-    }
-
-    fn object(&self) -> Object<'_> {
+impl Cluster {
+    pub(super) fn object(&self) -> Object<'_> {
         Object::Cluster
     }
-}
 
-impl Cluster {
     /// Connects to the default cluster (see [`Endpoint::meant`]). Fails with RPC_S_SERVER_UNAVAILABLE if no service
     /// responds.
     pub async fn connect() -> Result<Cluster, Refusal> {

@@ -1,6 +1,6 @@
 //! Handle for a group.
 
-use super::{HasProperties, Node, Resource};
+use super::{Node, Resource};
 use crate::{Client, GroupView, Object, Reply};
 use model::{GroupState, Refusal};
 use std::time::Duration;
@@ -11,21 +11,15 @@ use std::time::Duration;
 /// the result.
 #[derive(Clone, Debug)]
 pub struct Group {
-    client: Client,
+    pub(super) client: Client,
     id: String,
 }
 
-impl HasProperties for Group {
-    fn client(&self) -> &Client {
-        &self.client
-    }
-
-    fn object(&self) -> Object<'_> {
+impl Group {
+    pub(super) fn object(&self) -> Object<'_> {
         Object::Group(&self.id)
     }
-}
 
-impl Group {
     pub(super) fn new(client: &Client, view: &GroupView) -> Group {
         Group::with_id(client, view.id.clone())
     }

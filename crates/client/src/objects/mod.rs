@@ -38,31 +38,16 @@ use crate::{Client, Object, PropertyScope, Reply};
 use model::{Refusal, Value, Win32Code};
 use properties::{Property, PropertyType};
 
-/// Property access shared by the handles for the cluster, nodes, groups and resources.
-trait HasProperties: Sized {
-    fn client(&self) -> &Client;
-    fn object(&self) -> Object<'_>;
-
-    async fn value(&self, scope: PropertyScope, name: &str) -> Result<Option<Value>, Refusal> {
-        let views = self.client().properties(self.object(), scope).await?;
-        let view = views.into_iter().find(|view| model::fold::equals(&view.name, name));
-        let wire = view.and_then(|view| view.value);
-        wire.map(|value| proto::command::value_from_wire(value).map_err(|_| unreadable(name))).transpose()
-    }
-
-    async fn typed<T: PropertyType>(&self, property: Property<Self, T>) -> Result<T, Refusal> {
-        let value = self.value(PropertyScope::Common, property.name()).await?;
-        value.map_or_else(|| Ok(T::default()), |value| T::from_value(value).ok_or_else(|| unreadable(property.name())))
-    }
-
-    async fn set_typed<T: PropertyType>(
-        &self,
-        property: Property<Self, T>,
-        value: Option<T>,
-    ) -> Result<Reply, Refusal> {
-        let value = value.map(PropertyType::into_value);
-        self.client().set_property(self.object(), PropertyScope::Common, property.name(), value).await
-    }
+async fn property_value(
+    client: &Client,
+    object: Object<'_>,
+    scope: PropertyScope,
+    name: &str,
+) -> Result<Option<Value>, Refusal> {
+    let views = client.properties(object, scope).await?;
+    let view = views.into_iter().find(|view| model::fold::equals(&view.name, name));
+    let wire = view.and_then(|view| view.value);
+    wire.map(|value| proto::command::value_from_wire(value).map_err(|_| unreadable(name))).transpose()
 }
 
 /// Returns the error for a value of an unexpected type, which a newer service may send.
@@ -79,7 +64,10 @@ macro_rules! property_methods {
         impl $object {
             /// Returns a common property, or its default if it is not set.
             pub async fn get<T: PropertyType>(&self, property: Property<$object, T>) -> Result<T, Refusal> {
-                self.typed(property).await
+                match property_value(&self.client, self.object(), PropertyScope::Common, property.name()).await? {
+                    Some(value) => T::from_value(value).ok_or_else(|| unreadable(property.name())),
+                    None => Ok(T::default()),
+                }
             }
 
             /// Sets a common property. [`Reply::Stored`] means that it takes effect the next time the object is brought
@@ -89,23 +77,24 @@ macro_rules! property_methods {
                 property: Property<$object, T>,
                 value: impl Into<T>,
             ) -> Result<Reply, Refusal> {
-                self.set_typed(property, Some(value.into())).await
+                let value = T::into_value(value.into());
+                self.client.set_property(self.object(), PropertyScope::Common, property.name(), Some(value)).await
             }
 
             /// Resets a common property to its default.
             pub async fn reset<T: PropertyType>(&self, property: Property<$object, T>) -> Result<Reply, Refusal> {
-                self.set_typed(property, None).await
+                self.client.set_property(self.object(), PropertyScope::Common, property.name(), None).await
             }
 
             /// Returns a private property. If it is not set, returns the resource type's default, or `None` if there is
             /// none.
             pub async fn private(&self, name: &str) -> Result<Option<Value>, Refusal> {
-                self.value(PropertyScope::Private, name).await
+                property_value(&self.client, self.object(), PropertyScope::Private, name).await
             }
 
             /// Sets a private property, or removes it if `value` is `None`. The reply is as for [`Self::set`].
             pub async fn set_private(&self, name: &str, value: Option<Value>) -> Result<Reply, Refusal> {
-                self.client().set_property(self.object(), PropertyScope::Private, name, value).await
+                self.client.set_property(self.object(), PropertyScope::Private, name, value).await
             }
         }
     )*};

@@ -1,6 +1,5 @@
 //! Handle for a node.
 
-use super::HasProperties;
 use crate::{Client, NodeView, Object, Reply};
 use model::flags::{DrainFlags, ResumeFailback};
 use model::{NodeState, Refusal};
@@ -9,21 +8,15 @@ use std::time::Duration;
 /// Handle for a node. Once the node is evicted, every request fails with ERROR_CLUSTER_NODE_NOT_FOUND.
 #[derive(Clone, Debug)]
 pub struct Node {
-    client: Client,
+    pub(super) client: Client,
     id: String,
 }
 
-impl HasProperties for Node {
-    fn client(&self) -> &Client {
-        &self.client
-    }
-
-    fn object(&self) -> Object<'_> {
+impl Node {
+    pub(super) fn object(&self) -> Object<'_> {
         Object::Node(&self.id)
     }
-}
 
-impl Node {
     pub(super) fn new(client: &Client, view: &NodeView) -> Node {
         Node { client: client.clone(), id: view.id.to_string() }
     }

@@ -1,6 +1,6 @@
 //! Handle for a resource.
 
-use super::{Group, HasProperties, Node};
+use super::{Group, Node};
 use crate::{Client, Object, Reply, ResourceView};
 use model::{Refusal, ResourceState};
 use std::time::Duration;
@@ -11,21 +11,15 @@ use std::time::Duration;
 /// for the result.
 #[derive(Clone, Debug)]
 pub struct Resource {
-    client: Client,
+    pub(super) client: Client,
     id: String,
 }
 
-impl HasProperties for Resource {
-    fn client(&self) -> &Client {
-        &self.client
-    }
-
-    fn object(&self) -> Object<'_> {
+impl Resource {
+    pub(super) fn object(&self) -> Object<'_> {
         Object::Resource(&self.id)
     }
-}
 
-impl Resource {
     pub(super) fn new(client: &Client, view: &ResourceView) -> Resource {
         Resource::with_id(client, view.id.clone())
     }
