@@ -162,11 +162,7 @@ impl Endpoint {
 
 impl fmt::Display for Endpoint {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        for (i, target) in self.targets.iter().enumerate() {
-            let separator = if i == 0 { "" } else { ", " };
-            write!(f, "{separator}{target}")?;
-        }
-        Ok(())
+        f.write_str(&Vec::from_iter(self.targets.iter().map(Target::to_string)).join(", "))
     }
 }
 

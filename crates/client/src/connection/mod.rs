@@ -303,12 +303,6 @@ async fn is_responsive(channel: Channel) -> bool {
 
 /// Returns whether the call failed while connecting, so that the request was never sent.
 fn was_never_sent(status: &Status) -> bool {
-    let mut source = std::error::Error::source(status);
-    while let Some(error) = source {
-        if error.is::<tonic::ConnectError>() {
-            return true;
-        }
-        source = error.source();
-    }
-    false
+    let mut causes = std::iter::successors(std::error::Error::source(status), |&error| error.source());
+    causes.any(|error| error.is::<tonic::ConnectError>())
 }

@@ -3,7 +3,7 @@
 use crate::Client;
 use crate::request::decode_failed;
 use bytes::Bytes;
-use model::{Refusal, Value};
+use model::{Refusal, Value, Win32Code};
 use proto::client::query_reply::Result as Wire;
 use proto::client::query_request::Query;
 use proto::client::{KeyQuery, KeyTreeQuery, KeyView, ReadBatchQuery, ReadStep, ValueQuery, ValueView};
@@ -46,13 +46,9 @@ impl Client {
     pub(crate) async fn query_key_tree(&self, query: KeyTreeQuery) -> Result<Vec<Key>, Refusal> {
         let mut keys = Vec::new();
         for chunk in self.query_in_pieces(Query::KeyTree(query)).await? {
-            match chunk {
-                Wire::KeyTree(chunk) => {
-                    for key in chunk.keys {
-                        keys.push(read_key(key)?);
-                    }
-                }
-                _ => return Err(unexpected()),
+            let Wire::KeyTree(chunk) = chunk else { return Err(unexpected()) };
+            for key in chunk.keys {
+                keys.push(read_key(key)?);
             }
         }
         Ok(keys)
@@ -113,6 +109,14 @@ impl Client {
 
     async fn registry(&self, command: RegistryCommand) -> Result<(), Refusal> {
         self.execute_done(Command::Registry(command)).await
+    }
+}
+
+/// Turns the refusal for a key or value that does not exist into `None`.
+pub(crate) fn if_exists<T>(read: Result<T, Refusal>) -> Result<Option<T>, Refusal> {
+    match read {
+        Err(refusal) if refusal.code == Win32Code::ERROR_FILE_NOT_FOUND => Ok(None),
+        read => read.map(Some),
     }
 }
 

@@ -2,7 +2,7 @@
 //! node to node; keys are on every node anyway.
 
 use crate::Client;
-use crate::database::registry::Key;
+use crate::database::registry::{Key, if_exists};
 use api::keys::{
     FILE_CHECKPOINTS, FILE_CONTENT, FILE_GROUP, FILE_MODE, FILE_OWNER, FILE_PROBLEM, REGISTRY_CHECKPOINTS, RESOURCES,
 };
@@ -121,10 +121,7 @@ impl Client {
     }
 
     pub(crate) async fn key_tree_if_any(&self, path: &str) -> Result<Vec<Key>, Refusal> {
-        match self.key_tree(path, 1).await {
-            Err(refusal) if refusal.code == Win32Code::ERROR_FILE_NOT_FOUND => Ok(Vec::new()),
-            result => result,
-        }
+        Ok(if_exists(self.key_tree(path, 1).await)?.unwrap_or_default())
     }
 }
 

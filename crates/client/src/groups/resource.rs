@@ -1,8 +1,7 @@
 //! Commands for resources and resource types.
 
-use crate::Client;
-use crate::request::new_guid;
 use crate::request::plan::cannot_be_planned;
+use crate::{Client, Transaction};
 use model::dependency::without_outer_parentheses;
 use model::flags::{OfflineResourceFlags, OnlineResourceFlags};
 use model::release::CONFIRM_STOPPED;
@@ -22,15 +21,9 @@ impl Client {
         type_name: &str,
         separate_monitor: bool,
     ) -> Result<ResourceId, Refusal> {
-        let id = ResourceId(new_guid());
-        self.execute_resource(ResourceCommand::Create {
-            id,
-            group: group.into(),
-            name: name.into(),
-            type_name: type_name.into(),
-            separate_monitor,
-        })
-        .await?;
+        let mut transaction = Transaction::new();
+        let id = transaction.create_resource(group, name, type_name, separate_monitor);
+        self.commit(transaction).await?;
         Ok(id)
     }
 

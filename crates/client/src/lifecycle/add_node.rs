@@ -72,27 +72,21 @@ impl Client {
     /// are over.
     pub async fn take_in(&self, new: &NewNode, wait: AddWait, course: &mut Course<'_>) -> Result<NodeView, Refusal> {
         course.start(Phase::ValidateNodeState, &new.name)?;
-        let machine = JoiningMachine::connect(&new.address).await;
-        let (machine, keys) =
-            course.ended(Phase::ValidateNodeState, &new.name, self.verify_machine(machine, new).await)?;
+        let (machine, keys) = course.ended(Phase::ValidateNodeState, &new.name, verify_machine(new).await)?;
         course.start(Phase::AddNodeToCluster, &new.name)?;
         let add = || self.add_node_with_keys(&new.name, &new.address, new.storage, keys.clone());
         let added = add_with_retries(add, &new.name, wait.to_add, course).await;
-        let membership = course.ended(Phase::AddNodeToCluster, &new.name, added);
-        let membership = match membership {
+        let membership = match course.ended(Phase::AddNodeToCluster, &new.name, added) {
             Err(refusal) if refusal.code == Win32Code::ERROR_CANCELLED => {
                 return self.roll_back_add(new, refusal, course).await;
             }
             other => other?,
         };
-        let configured = match self.configure_machine(&machine, new, &membership, course).await {
+        match self.configure_machine(&machine, new, &membership, course).await {
             // The machine may have become a node, so it must not be evicted. Only the machine itself knows.
             Err(NotConfigured::Unknown(refusal)) => return Err(outcome_unknown(new, &refusal)),
-            Err(NotConfigured::Refused(refusal)) => Err(refusal),
-            Ok(()) => Ok(()),
-        };
-        if let Err(refusal) = configured {
-            return self.roll_back_add(new, refusal, course).await;
+            Err(NotConfigured::Refused(refusal)) => return self.roll_back_add(new, refusal, course).await,
+            Ok(()) => {}
         }
         // The machine is configured and will join by itself.
         course.disable_cancel();
@@ -107,25 +101,6 @@ impl Client {
             _ => refusal,
         });
         course.ended(Phase::NodeUp, &new.name, up)
-    }
-
-    async fn verify_machine(
-        &self,
-        machine: Result<JoiningMachine, Refusal>,
-        new: &NewNode,
-    ) -> Result<(JoiningMachine, Bytes), Refusal> {
-        let machine = machine?;
-        let keys = machine.keys(&new.code).await?;
-        // A machine without keys could not join. The keys may also have been stripped in transit.
-        if keys.is_empty() {
-            let message = format!(
-                "The service at {} did not prove the keys of its machine, which the nodes of this cluster need: is \
-                 the same version installed there?",
-                new.address
-            );
-            return Err(Refusal::new(Win32Code::ERROR_NODE_CANNOT_BE_CLUSTERED, message).next("quorate --version"));
-        }
-        Ok((machine, keys))
     }
 
     /// Like [`Client::add_node`], but waits up to `wait` for AddEvictDelay, which blocks adding a node after an
@@ -204,6 +179,21 @@ impl Client {
                 .collect(),
         })
     }
+}
+
+async fn verify_machine(new: &NewNode) -> Result<(JoiningMachine, Bytes), Refusal> {
+    let machine = JoiningMachine::connect(&new.address).await?;
+    let keys = machine.keys(&new.code).await?;
+    // A machine without keys could not join. The keys may also have been stripped in transit.
+    if keys.is_empty() {
+        let message = format!(
+            "The service at {} did not prove the keys of its machine, which the nodes of this cluster need: is \
+             the same version installed there?",
+            new.address
+        );
+        return Err(Refusal::new(Win32Code::ERROR_NODE_CANNOT_BE_CLUSTERED, message).next("quorate --version"));
+    }
+    Ok((machine, keys))
 }
 
 /// Calls `add`, retrying for up to `wait` while AddEvictDelay blocks it.

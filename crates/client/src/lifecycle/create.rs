@@ -7,9 +7,7 @@ use super::machines::{Machine, Machines};
 use super::{Course, Phase, Step};
 use crate::nodes::joining::{JoinStatus, JoiningMachine};
 use crate::{Client, Endpoint, Object, PropertyChange, PropertyScope, ResourceView};
-use model::GroupState;
-use model::ResourceState;
-use model::{Refusal, Value, Win32Code, fold, name};
+use model::{GroupState, Refusal, ResourceState, Value, Win32Code, fold, group_type, name};
 use std::net::{IpAddr, Ipv4Addr};
 use std::time::Duration;
 use tokio::time::{Instant, sleep};
@@ -19,7 +17,6 @@ const NODES_MAX: usize = 64;
 /// Timeout for a service to become a member, and for a resource to come online.
 const START_TIMEOUT: Duration = Duration::from_secs(60);
 const POLL_INTERVAL: Duration = Duration::from_millis(50);
-const CLUSTER_GROUP: u32 = 1;
 
 /// Specification of a cluster to create.
 #[derive(Clone, PartialEq, Eq, Debug, Default)]
@@ -157,7 +154,7 @@ impl NewCluster {
     /// Creates the cluster's IP address resources, and makes the cluster name depend on any one of them.
     async fn create_addresses(&self, client: &Client, course: &mut Course<'_>) -> Result<(), Refusal> {
         let groups = client.groups().await?;
-        let core = groups.into_iter().find(|group| group.group_type == CLUSTER_GROUP);
+        let core = groups.into_iter().find(|group| group.group_type == group_type::CORE_CLUSTER);
         let Some(core) = core.filter(|_| !self.addresses.is_empty()) else { return Ok(()) };
         let mut names = Vec::new();
         for (ip, prefix) in &self.addresses {

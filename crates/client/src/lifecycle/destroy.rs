@@ -74,10 +74,8 @@ impl Client {
                 Err(refusal) if refusal.code == Win32Code::ERROR_INVALID_STATE && Instant::now() < deadline => {
                     sleep(OFFLINE_RETRY_INTERVAL).await;
                 }
-                result => {
-                    result?;
-                    break;
-                }
+                Err(refusal) => return Err(refusal),
+                Ok(_) => break,
             }
         }
         let is_stopped = |group: &GroupView| matches!(group.state(), GroupState::Offline | GroupState::Failed);
@@ -85,16 +83,13 @@ impl Client {
     }
 
     async fn delete_group_and_wait(&self, group: &GroupView) -> Result<(), Refusal> {
-        let ignore_not_found = |refusal: Refusal| match refusal.code {
-            Win32Code::ERROR_GROUP_NOT_FOUND => Ok(()),
-            _ => Err(refusal),
+        let deleted = async {
+            self.delete_group(&group.id, true).await?;
+            self.wait_for_group(&group.id, |_| false, OFFLINE_TIMEOUT).await
         };
-        match self.delete_group(&group.id, true).await {
-            Err(refusal) => ignore_not_found(refusal),
-            Ok(_) => match self.wait_for_group(&group.id, |_| false, OFFLINE_TIMEOUT).await {
-                Err(refusal) => ignore_not_found(refusal),
-                Ok(_) => Ok(()),
-            },
+        match deleted.await {
+            Err(refusal) if refusal.code != Win32Code::ERROR_GROUP_NOT_FOUND => Err(refusal),
+            _ => Ok(()),
         }
     }
 

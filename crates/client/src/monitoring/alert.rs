@@ -1,7 +1,7 @@
 //! Alert management. Alerts are stored as keys in the cluster database ([`api::alert`]), and the leader's service
 //! delivers them.
 
-use crate::database::registry::Key;
+use crate::database::registry::{Key, if_exists};
 use crate::query::unexpected;
 use crate::request::new_guid;
 use crate::{Client, EventsQuery};
@@ -20,10 +20,7 @@ const POLL_INTERVAL: Duration = Duration::from_millis(100);
 impl Client {
     /// Returns all alerts, sorted by name. Fails with ERROR_INVALID_DATA if a stored alert cannot be parsed.
     pub async fn alerts(&self) -> Result<Vec<Alert>, Refusal> {
-        let keys = match self.key_tree(ALERTS, 1).await {
-            Err(refusal) if refusal.code == Win32Code::ERROR_FILE_NOT_FOUND => return Ok(Vec::new()),
-            keys => keys?,
-        };
+        let keys = self.key_tree_if_any(ALERTS).await?;
         keys.iter()
             .filter_map(|key| Some((key.path.rsplit_once('\\')?.1, key)))
             .map(|(name, key)| parse_alert(name, key))
@@ -82,10 +79,7 @@ impl Client {
     /// Deletes an alert, its delivery log, and the health fault that reports its failed deliveries.
     pub async fn delete_alert(&self, name: &str) -> Result<(), Refusal> {
         check_key_name("alert", name)?;
-        match self.delete_key(&path(name), true).await {
-            Err(refusal) if refusal.code == Win32Code::ERROR_FILE_NOT_FOUND => return Err(no_such_alert(name, &[])),
-            done => done?,
-        }
+        if_exists(self.delete_key(&path(name), true).await)?.ok_or_else(|| no_such_alert(name, &[]))?;
         // Either may be missing.
         drop(self.delete_key(&deliveries_path(name), true).await);
         drop(self.remove_health_fault(&fault_id(name)).await);
@@ -120,10 +114,7 @@ impl Client {
 
     /// Returns the alert's delivery log, oldest entry first.
     pub async fn alert_log(&self, name: &str) -> Result<Vec<Delivery>, Refusal> {
-        match self.key(&deliveries_path(name)).await {
-            Err(refusal) if refusal.code == Win32Code::ERROR_FILE_NOT_FOUND => Ok(Vec::new()),
-            key => Ok(delivery_log(&key?)),
-        }
+        Ok(if_exists(self.key(&deliveries_path(name)).await)?.as_ref().map(delivery_log).unwrap_or_default())
     }
 
     /// Has the leader send one test message, even if the alert is disabled, and returns the result of the delivery.

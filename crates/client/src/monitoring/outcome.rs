@@ -113,12 +113,8 @@ impl StallDetector {
     fn is_stalled(&mut self, status: Option<String>) -> bool {
         match (status, &self.status) {
             (Some(now), Some((before, since))) if now == *before => since.elapsed() >= STALL_TIMEOUT,
-            (Some(now), _) => {
-                self.status = Some((now, Instant::now()));
-                false
-            }
-            (None, _) => {
-                self.status = None;
+            (status, _) => {
+                self.status = status.map(|now| (now, Instant::now()));
                 false
             }
         }

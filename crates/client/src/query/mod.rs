@@ -51,9 +51,9 @@ impl ReadResult {
 
 /// Defines a method that returns a consistent list of all views of one kind.
 macro_rules! list {
-    ($(#[$doc:meta])* $name:ident, $query:expr, $answer:ident.$field:ident -> $view:ty) => {
+    ($(#[$doc:meta])* $name:ident($($argument:ident)?), $query:expr, $answer:ident.$field:ident -> $view:ty) => {
         $(#[$doc])*
-        pub async fn $name(&self) -> Result<Vec<$view>, Refusal> {
+        pub async fn $name(&self $(, $argument: &str)?) -> Result<Vec<$view>, Refusal> {
             let pieces = self.query_in_pieces($query).await?;
             let mut views = Vec::new();
             for piece in pieces {
@@ -112,63 +112,54 @@ impl Client {
 
     list!(
         /// Returns all nodes.
-        nodes, Query::Nodes(Everything {}), Nodes.nodes -> NodeView
+        nodes(), Query::Nodes(Everything {}), Nodes.nodes -> NodeView
     );
     list!(
         /// Returns all groups.
-        groups, Query::Groups(Everything {}), Groups.groups -> GroupView
+        groups(), Query::Groups(Everything {}), Groups.groups -> GroupView
     );
     list!(
         /// Returns all resources.
-        resources, Query::Resources(Everything {}), Resources.resources -> ResourceView
+        resources(), Query::Resources(Everything {}), Resources.resources -> ResourceView
     );
-    /// Returns the resources of a group, given by name or id. Fails with ERROR_GROUP_NOT_FOUND if it does not exist.
-    pub async fn resources_of(&self, group: &str) -> Result<Vec<ResourceView>, Refusal> {
-        self.resource_views(Query::ResourcesOf(Named { name: group.into() })).await
-    }
-
-    /// Returns a resource, given by name or id, and all other resources of its group. Fails with
-    /// ERROR_RESOURCE_NOT_FOUND if it does not exist.
-    pub async fn resources_beside(&self, resource: &str) -> Result<Vec<ResourceView>, Refusal> {
-        self.resource_views(Query::ResourcesBeside(Named { name: resource.into() })).await
-    }
-
-    async fn resource_views(&self, query: Query) -> Result<Vec<ResourceView>, Refusal> {
-        let mut views = Vec::new();
-        for chunk in self.query_in_pieces(query).await? {
-            match chunk {
-                Wire::Resources(list) => views.extend(list.resources),
-                _ => return Err(unexpected()),
-            }
-        }
-        Ok(views)
-    }
+    list!(
+        /// Returns the resources of a group, given by name or id. Fails with ERROR_GROUP_NOT_FOUND if it does not
+        /// exist.
+        resources_of(group), Query::ResourcesOf(Named { name: group.into() }), Resources.resources -> ResourceView
+    );
+    list!(
+        /// Returns a resource, given by name or id, and all other resources of its group. Fails with
+        /// ERROR_RESOURCE_NOT_FOUND if it does not exist.
+        resources_beside(resource),
+        Query::ResourcesBeside(Named { name: resource.into() }),
+        Resources.resources -> ResourceView
+    );
 
     list!(
         /// Returns all group sets.
-        group_sets, Query::GroupSets(Everything {}), GroupSets.group_sets -> GroupSetView
+        group_sets(), Query::GroupSets(Everything {}), GroupSets.group_sets -> GroupSetView
     );
     list!(
         /// Returns all resource types.
-        resource_types, Query::ResourceTypes(Everything {}), ResourceTypes.resource_types -> ResourceTypeView
+        resource_types(), Query::ResourceTypes(Everything {}), ResourceTypes.resource_types -> ResourceTypeView
     );
 
     list!(
         /// Returns all affinity rules.
-        affinity_rules, Query::AffinityRules(Everything {}), AffinityRules.affinity_rules -> AffinityRuleView
+        affinity_rules(), Query::AffinityRules(Everything {}), AffinityRules.affinity_rules -> AffinityRuleView
     );
     list!(
         /// Returns all fault domains.
-        fault_domains, Query::FaultDomains(Everything {}), FaultDomains.fault_domains -> FaultDomainView
+        fault_domains(), Query::FaultDomains(Everything {}), FaultDomains.fault_domains -> FaultDomainView
     );
 
     list!(
         /// Returns all networks.
-        networks, Query::Networks(Everything {}), Networks.networks -> NetworkView
+        networks(), Query::Networks(Everything {}), Networks.networks -> NetworkView
     );
     list!(
         /// Returns all network interfaces.
-        network_interfaces,
+        network_interfaces(),
         Query::NetworkInterfaces(Everything {}),
         NetworkInterfaces.network_interfaces -> NetworkInterfaceView
     );

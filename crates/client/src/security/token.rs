@@ -3,6 +3,7 @@
 
 use crate::Client;
 use crate::connection::cluster_file::{Token, write};
+use crate::database::registry::if_exists;
 use api::token::{EXPIRY, KEYS as CLIENTS};
 use model::name::check_key_name;
 use model::security::access::Rights;
@@ -140,10 +141,7 @@ impl Client {
     }
 
     async fn public_keys(&self, path: &str) -> Result<Vec<(String, PublicKey)>, Refusal> {
-        let key = match self.key(path).await {
-            Err(refusal) if refusal.code == Win32Code::ERROR_FILE_NOT_FOUND => return Ok(Vec::new()),
-            key => key?,
-        };
+        let Some(key) = if_exists(self.key(path).await)? else { return Ok(Vec::new()) };
         let read = |(name, value)| match value {
             Value::Binary(bytes) => Some((name, bytes.as_ref().try_into().ok()?)),
             _ => None,

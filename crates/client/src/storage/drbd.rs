@@ -1,5 +1,6 @@
 //! Disks replicated by DRBD: tracks which replica is authoritative while the replicas may differ.
 
+use crate::database::registry::if_exists;
 use crate::request::new_guid;
 use crate::{BatchStep, Client, ResourceView, Value};
 use model::{Refusal, Win32Code, fold};
@@ -32,17 +33,12 @@ impl Client {
 
     /// Returns the authoritative replica, or `None` if all replicas are up to date.
     pub async fn current_copy(&self, drbd_resource: &str) -> Result<Option<CurrentCopy>, Refusal> {
-        match self.value(KEY, drbd_resource).await {
-            Ok(stored) => {
-                let node = match &stored {
-                    Value::MultiSz(fields) => fields.first().cloned().unwrap_or_default(),
-                    _ => String::new(),
-                };
-                Ok(Some(CurrentCopy { node, stored }))
-            }
-            Err(refusal) if refusal.code == Win32Code::ERROR_FILE_NOT_FOUND => Ok(None),
-            Err(refusal) => Err(refusal),
-        }
+        let Some(stored) = if_exists(self.value(KEY, drbd_resource).await)? else { return Ok(None) };
+        let node = match &stored {
+            Value::MultiSz(fields) => fields.first().cloned().unwrap_or_default(),
+            _ => String::new(),
+        };
+        Ok(Some(CurrentCopy { node, stored }))
     }
 
     /// Marks the replica on `node` as the only up-to-date one. Fails with
