@@ -36,8 +36,15 @@ fn few_lines_call_the_reader_or_know_an_old_level() {
 
 #[test]
 fn nothing_is_kept_for_old_programs() {
-    let debt = r"#\[deprecated|older_host|start\.level|(has|require)_level\(|TlsMode|\.since\([0-9]\)";
+    let debt = r"#\[deprecated|older_host|start\.level|(has|require)_level\(|TlsMode|\.encrypted|\.since\([0-9]\)";
     assert_at_most(0, &matching_lines(sources_of_today(), debt));
+}
+
+#[test]
+fn few_comments_tell_of_other_releases() {
+    let history =
+        r"//.*([Ll]evels? [1-4]|(older|earlier|previous|first) release|older (program|host|service|version|node))";
+    assert_at_most(17, &matching_lines(sources_of_today(), history));
 }
 
 /// After a hand-over, the resource host is of the previous release, and the cluster is told so.
