@@ -85,6 +85,7 @@ impl RestartedInTime {
         let state = scene.state;
         let dead = state.config().resources.values().filter(|resource| {
             !alive.contains(&resource.id)
+                && !scene.computers.values().any(|computer| computer.is_terminating(resource.id))
                 && should_be_online(state, resource.id)
                 && may_run(state, resource.id)
                 && !has_slow_pending_resource(state, resource.group)
