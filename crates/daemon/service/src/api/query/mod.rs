@@ -78,13 +78,7 @@ fn evaluate_single(published: &PublishedState, query: Query, local: &LocalInfo<'
         Query::State(request) => Found::State(states::view(state, &request)?),
         Query::Cluster(_) => Found::Cluster(views::cluster(published)),
         Query::Node(named) => lists::wrap_nodes(vec![views::node(published, state.resolve_node(&named.name)?, local)]),
-        Query::Group(named) => {
-            let id = state.resolve_group(&named.name)?;
-            let causes = state.group_causes(Some(id));
-            lists::wrap_groups(
-                config.groups.get(&id).map(|group| views::group(state, group, &causes)).into_iter().collect(),
-            )
-        }
+        Query::Group(named) => group(state, &named.name)?,
         Query::Resource(named) => {
             let id = state.resolve_resource(&named.name)?;
             let found = config.resources.get(&id).map(|found| views::resource(state, found));
@@ -144,6 +138,13 @@ fn evaluate_single(published: &PublishedState, query: Query, local: &LocalInfo<'
         | Query::Changes(_)
         | Query::KeyTree(_) => return Err(unsupported_query()),
     })
+}
+
+fn group(state: &State, name: &str) -> Result<Found, Refusal> {
+    let id = state.resolve_group(name)?;
+    let causes = state.group_causes(Some(id));
+    let found = state.config().groups.get(&id).map(|group| views::group(state, group, &causes));
+    Ok(lists::wrap_groups(found.into_iter().collect()))
 }
 
 fn fault_domains(fault_domains: Vec<wire::FaultDomainView>) -> Found {
