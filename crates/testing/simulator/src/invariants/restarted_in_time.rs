@@ -85,7 +85,7 @@ impl RestartedInTime {
         let state = scene.state;
         let dead = state.config().resources.values().filter(|resource| {
             !alive.contains(&resource.id)
-                && !scene.computers.values().any(|computer| computer.is_terminating(resource.id))
+                && !waits_for_terminate(scene, resource.group)
                 && should_be_online(state, resource.id)
                 && may_run(state, resource.id)
                 && !has_slow_pending_resource(state, resource.group)
@@ -175,6 +175,12 @@ fn has_slow_pending_resource(state: &State, group: GroupId) -> bool {
         is_pending && u64::from(limit_ms) > LIMIT_MS
     };
     state.config().groups.get(&group).is_some_and(|group| group.resources.iter().any(is_slow))
+}
+
+/// A simulated host reports aborted attempts only once every `terminate` has returned, and a hung one has no time limit.
+fn waits_for_terminate(scene: &Scene<'_>, group: GroupId) -> bool {
+    let owner = scene.state.group_runtime(group).and_then(|group| scene.computers.get(&group.owner));
+    owner.is_some_and(Computer::is_terminating)
 }
 
 /// Returns true for a copy that may restart only after such a group on its node has stopped (policies 33.8).

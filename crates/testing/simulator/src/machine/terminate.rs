@@ -27,9 +27,9 @@ pub(crate) struct ExternalService {
 }
 
 impl Computer {
-    /// Returns whether `terminate` has been called for the resource's service, and has not ended it yet.
-    pub(crate) fn is_terminating(&self, resource: ResourceId) -> bool {
-        self.external_services.get(&resource).is_some_and(|service| service.call.is_some())
+    /// Returns whether `terminate` has been called for a service, and has not ended it yet.
+    pub(crate) fn is_terminating(&self) -> bool {
+        self.external_services.values().any(|service| service.call.is_some())
     }
 
     fn has_process(&self, resource: ResourceId) -> bool {
