@@ -124,12 +124,14 @@ fn can_own(state: &State, node: NodeId, group: GroupId) -> bool {
 
 /// Returns true if the nodes hold a majority of the votes. A node that was just added has no vote yet.
 pub(crate) fn can_elect(scene: &Scene<'_>, nodes: &[NodeId]) -> bool {
-    let services = nodes.iter().filter_map(|node| scene.computers.get(node)?.service.as_ref());
-    let newest = services.map(|service| service.node.status()).max_by_key(|status| status.commit_index);
+    let status_of = |node: &NodeId| Some(scene.computers.get(node)?.service.as_ref()?.node.status());
+    let newest = nodes.iter().filter_map(status_of).max_by_key(|status| status.commit_index);
+    let can_lead =
+        |node| status_of(&node).zip(newest).is_some_and(|(own, newest)| own.last_index >= newest.commit_index);
     let voters = newest.map_or(&[][..], |status| &status.voters.voters);
-    // A second vote counts with its holder, if that is a voter. A witness counts if it responds.
+    // A second vote counts only for its holder, if that is a voter and can lead. A witness counts if it responds.
     let is_available = |voter: &&VoterId| match voter.second_of() {
-        Some(holder) => nodes.contains(&holder.node) && voters.contains(&holder),
+        Some(holder) => nodes.contains(&holder.node) && voters.contains(&holder) && can_lead(holder.node),
         None if voter.is_extra() => scene.quorum_witness.responds(scene.now, **voter),
         None => nodes.contains(&voter.node),
     };
