@@ -85,6 +85,11 @@ fn parse_link(link: &LinkMessage) -> Option<(Interface, bool)> {
     name.map(|name| (Interface { index: link.header.index, name }, filtered))
 }
 
+/// Returns whether the interface is still there. A request by name cannot tell, because the name may not be UTF-8.
+pub fn exists(interface: &Interface) -> io::Result<bool> {
+    Ok(list()?.iter().any(|(present, _)| present == interface))
+}
+
 /// Returns whether the error means that the interface does not exist (any more).
 pub fn is_gone(error: &io::Error) -> bool {
     [Errno::NODEV, Errno::NXIO].iter().any(|errno| error.raw_os_error() == Some(errno.raw_os_error()))

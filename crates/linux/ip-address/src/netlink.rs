@@ -9,7 +9,6 @@ use netlink_packet_core::{
 use netlink_packet_route::RouteNetlinkMessage;
 use netlink_sys::{Socket, SocketAddr};
 use std::io;
-use std::sync::Once;
 
 /// An rtnetlink socket.
 pub struct Netlink {
@@ -31,7 +30,7 @@ impl Netlink {
         self.receive().map(drop)
     }
 
-    /// Dumps all objects of one kind. Links have only the attributes that [`crate::netlink_attributes`] keeps.
+    /// Dumps all objects of one kind. They have only the attributes that [`crate::netlink_attributes`] keeps.
     pub fn dump(&mut self, message: RouteNetlinkMessage) -> io::Result<Vec<RouteNetlinkMessage>> {
         self.send(message, NLM_F_REQUEST | NLM_F_DUMP)?;
         self.receive()
@@ -53,6 +52,7 @@ impl Netlink {
         loop {
             let (datagram, _) = self.socket.recv_from_full()?;
             for message in messages(&datagram) {
+                let message = message?;
                 // Left over from an earlier, abandoned request.
                 if message.header.sequence_number != self.sequence {
                     continue;
@@ -68,17 +68,12 @@ impl Netlink {
     }
 }
 
-/// Decodes the messages in a datagram. Skips any that cannot be decoded, such as a link whose name is not UTF-8, and
-/// logs that once.
-pub(crate) fn messages(datagram: &[u8]) -> impl Iterator<Item = NetlinkMessage<RouteNetlinkMessage>> + '_ {
-    static WARNED: Once = Once::new();
-    raw_messages(datagram).filter_map(|message| {
-        let decoded = NetlinkMessage::<RouteNetlinkMessage>::deserialize(strip_unused_attributes(message));
-        decoded
-            .inspect_err(|error| {
-                WARNED.call_once(|| tracing::warn!("ignoring a netlink message that cannot be decoded: {error}"));
-            })
-            .ok()
+/// Decodes the messages in a datagram.
+pub(crate) fn messages(datagram: &[u8]) -> impl Iterator<Item = io::Result<NetlinkMessage<RouteNetlinkMessage>>> + '_ {
+    raw_messages(datagram).map(|message| {
+        strip_unused_attributes(message)
+            .and_then(NetlinkMessage::deserialize)
+            .map_err(|error| io::Error::new(io::ErrorKind::InvalidData, error))
     })
 }
 
@@ -108,20 +103,26 @@ mod tests {
     }
 
     #[test]
-    fn undecodable_message_is_skipped() {
-        let mut broken = link(2, "eth0");
-        let name = broken.windows(4).position(|bytes| bytes == b"eth0").unwrap();
-        broken[name] = 0xff;
-        let datagram = [link(1, "lo"), broken, link(3, "eth1")].concat();
-        let indexes: Vec<u32> = messages(&datagram)
-            .filter_map(|message| match message.payload {
-                NetlinkPayload::InnerMessage(RouteNetlinkMessage::NewLink(link)) => Some(link.header.index),
-                _ => None,
-            })
-            .collect();
-        assert_eq!(indexes, [1, 3]);
+    fn link_whose_name_is_not_utf8_is_listed() {
+        let mut latin1 = link(2, "eth0");
+        let name = latin1.windows(4).position(|bytes| bytes == b"eth0").unwrap();
+        latin1[name] = 0xe9;
+        let datagram = [link(1, "lo"), latin1, link(3, "eth1")].concat();
+        let indexes = messages(&datagram).map(|message| match message.unwrap().payload {
+            NetlinkPayload::InnerMessage(RouteNetlinkMessage::NewLink(link)) => link.header.index,
+            other => panic!("{other:?}"),
+        });
+        assert_eq!(Vec::from_iter(indexes), [1, 2, 3]);
         for cut in 0..datagram.len() {
             assert!(messages(&datagram[..cut]).count() < 3);
         }
+    }
+
+    #[test]
+    fn malformed_attribute_list_is_an_error() {
+        let mut broken = link(2, "eth0");
+        // The first attribute claims to be longer than the message.
+        broken[32..34].copy_from_slice(&200_u16.to_ne_bytes());
+        assert_eq!(messages(&broken).next().unwrap().unwrap_err().kind(), io::ErrorKind::InvalidData);
     }
 }

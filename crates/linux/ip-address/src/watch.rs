@@ -26,7 +26,7 @@ pub enum Change {
         interface: u32,
         address: IpAddr,
     },
-    /// The socket buffer overflowed and notifications were lost: anything may have changed.
+    /// The socket buffer overflowed, or a notification cannot be decoded: anything may have changed.
     Overflow,
 }
 
@@ -46,7 +46,10 @@ impl Watch {
         let mut changes = Vec::new();
         loop {
             match self.0.recv_from_full() {
-                Ok((datagram, _)) => changes.extend(messages(&datagram).filter_map(|message| change(message.payload))),
+                Ok((datagram, _)) => changes.extend(messages(&datagram).filter_map(|message| match message {
+                    Ok(message) => change(message.payload),
+                    Err(_) => Some(Change::Overflow),
+                })),
                 Err(error) if error.kind() == io::ErrorKind::WouldBlock => return Ok(changes),
                 Err(error) if error.raw_os_error() == Some(Errno::NOBUFS.raw_os_error()) => {
                     changes.push(Change::Overflow)

@@ -16,7 +16,7 @@ mod ruleset;
 
 use crate::clock::boot_now;
 use crate::guarded::GuardedAddresses;
-use crate::interfaces::{AttachedInterfaces, Interface, is_gone};
+use crate::interfaces::{AttachedInterfaces, Interface, exists, is_gone};
 use crate::{Form, Gate, GateName};
 use model::BootTime;
 use netlink::{Batch, Family, Nfnetlink, is_absent, is_unsupported};
@@ -101,8 +101,7 @@ impl Nftables {
             }
             match attached {
                 Ok(()) => self.attached.add(interface.index),
-                // The interface disappeared after it was listed.
-                Err(error) if is_absent(&error) || is_gone(&error) => {}
+                Err(error) if (is_absent(&error) || is_gone(&error)) && !exists(&interface)? => {}
                 Err(error) => return Err(error),
             }
         }
