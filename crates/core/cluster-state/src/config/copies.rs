@@ -135,7 +135,7 @@ impl Config {
     }
 
     /// Returns the groups that need a local copy of the template, directly or through other copies.
-    pub(crate) fn template_dependents(&self, template: GroupId) -> BTreeSet<GroupId> {
+    pub fn template_dependents(&self, template: GroupId) -> BTreeSet<GroupId> {
         let (mut found, mut open) = (BTreeSet::new(), vec![template]);
         while let Some(next) = open.pop() {
             let direct = self.group_dependencies.group_dependents.get(&next).into_iter().flatten();

@@ -9,6 +9,7 @@ use crate::machine::clock::MS;
 use crate::machine::computer::Computer;
 use crate::network::Channel;
 use cluster_state::State;
+use cluster_state::config::GroupKind;
 use model::{GroupId, NodeId, ResourceId, VoterId};
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -179,17 +180,19 @@ fn has_slow_pending_resource(state: &State, group: GroupId) -> bool {
     state.config().groups.get(&group).is_some_and(|group| group.resources.iter().any(is_slow))
 }
 
-/// A simulated host reports aborted attempts only once every `terminate` has returned, and a hung one has no time limit.
+/// Returns true while the owner terminates a service of the group. It may still run, and so must not start again.
 fn waits_for_terminate(scene: &Scene<'_>, group: GroupId) -> bool {
     let owner = scene.state.group_runtime(group).and_then(|group| scene.computers.get(&group.owner));
-    owner.is_some_and(Computer::is_terminating)
+    owner.is_some_and(|computer| computer.is_terminating(group))
 }
 
 /// Returns true for a copy that may restart only after such a group on its node has stopped (policies 33.8).
 fn waits_for_slow_dependent(state: &State, copy: GroupId) -> bool {
-    let Some(owner) = state.group_runtime(copy).map(|copy| copy.owner) else { return false };
+    let GroupKind::Copy { template, node } = state.config().kind(copy) else { return false };
+    let is_on_node = |group: GroupId| state.group_runtime(group).is_some_and(|group| group.owner == node);
+    let mut dependents = state.config().template_dependents(template).into_iter();
     state.copy_waits_for_dependents(copy)
-        && state.groups_owned_by(owner).into_iter().any(|group| has_slow_pending_resource(state, group))
+        && dependents.any(|group| is_on_node(group) && has_slow_pending_resource(state, group))
 }
 
 fn progress(state: &State, id: ResourceId) -> Progress {

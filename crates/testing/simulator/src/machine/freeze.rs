@@ -6,7 +6,7 @@ use crate::machine::resource_host::Phase;
 use crate::world::World;
 use model::{Attempt, BootTime, GroupId, NodeId, ReleaseCause, ResourceId};
 use node::{FreezeCommand, HostCommand, Input};
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
 
 #[derive(Default)]
 pub(crate) struct Freeze {
@@ -69,13 +69,18 @@ impl World {
         for (_, record) in host.records.iter_mut().filter(|(id, record)| attempts.contains(&(**id, record.attempt))) {
             record.process = None;
         }
+        // Each group is reported by itself, so that a slow `terminate` holds up no other.
+        let mut by_group: BTreeMap<Option<GroupId>, Vec<(ResourceId, Attempt)>> = BTreeMap::new();
+        for attempt in &attempts {
+            by_group.entry(host.records.get(&attempt.0).map(|record| record.group)).or_default().push(*attempt);
+        }
         host.freeze.suspended.retain(|event| match event {
             HostEvent::Command(HostCommand::Start(spec)) => !attempts.contains(&(spec.resource, spec.attempt)),
             _ => true,
         });
         self.counts.aborts += 1;
         self.log(format!("node {node}: host {number} aborts {attempts:?}"));
-        self.finish_abort(node, number, attempts);
+        by_group.into_values().for_each(|attempts| self.finish_abort(node, number, attempts));
     }
 
     pub(crate) fn finish_abort(&mut self, node: NodeId, number: HostNumber, attempts: Vec<(ResourceId, Attempt)>) {

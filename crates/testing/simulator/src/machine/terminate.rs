@@ -27,9 +27,9 @@ pub(crate) struct ExternalService {
 }
 
 impl Computer {
-    /// Returns whether `terminate` has been called for a service, and has not ended it yet.
-    pub(crate) fn is_terminating(&self) -> bool {
-        self.external_services.values().any(|service| service.call.is_some())
+    /// Returns whether `terminate` has been called for a service of the group, and has not ended it yet.
+    pub(crate) fn is_terminating(&self, group: GroupId) -> bool {
+        self.external_services.values().any(|service| service.group == group && service.call.is_some())
     }
 
     fn has_process(&self, resource: ResourceId) -> bool {
@@ -49,7 +49,7 @@ impl World {
     }
 
     /// Terminates the services whose processes are gone, and returns those for which that has failed. While a call is
-    /// running, it returns `None` and schedules `retry`.
+    /// running, it returns `None` and schedules `retry`. An abort concerns only its own attempts.
     pub(crate) fn poll_terminate(
         &mut self,
         node: NodeId,
@@ -62,7 +62,8 @@ impl World {
         let mut failed = BTreeMap::new();
         let mut is_running = false;
         services.retain(|id, service| {
-            if computer.has_process(*id) {
+            let is_spared = matches!(&retry, HostEvent::Aborting(attempts) if attempts.iter().all(|it| it.0 != *id));
+            if is_spared || computer.has_process(*id) {
                 return true;
             }
             service.call.take_if(|(caller, _)| *caller != host);
