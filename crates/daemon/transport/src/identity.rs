@@ -79,6 +79,15 @@ pub(crate) fn evicted(by: VoterId) -> Status {
     refusal_with_marker(message, EVICTED_HEADER)
 }
 
+/// Returns the refusal for a node whose program cannot run the cluster's functional level. That program logs it.
+pub(crate) fn outdated() -> Status {
+    Status::failed_precondition(format!(
+        "this program cannot run functional level {}, to which the cluster was raised; stop the service, install the \
+         release that the other nodes run, and start it",
+        SUPPORTED_VERSIONS.highest.level
+    ))
+}
+
 /// Returns the refusal for a node that was left out when quorum was forced.
 pub(crate) fn left_behind(by: VoterId) -> Status {
     let node = by.node;

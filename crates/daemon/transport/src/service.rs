@@ -1,7 +1,7 @@
 //! The receiving side: the gRPC service that authenticates peers and passes their messages and calls to a
 //! [`PeerHandler`].
 
-use crate::identity::{Identity, auth_failure, evicted, left_behind, pass_of, with_forced_from};
+use crate::identity::{Identity, auth_failure, evicted, left_behind, outdated, pass_of, with_forced_from};
 use crate::incoming::incoming_peers;
 use crate::trust::Trust;
 use crate::{CONNECTION_WINDOW_BYTES, FRAME_BYTES, PEER_MESSAGE_BYTES_MAX, STREAM_WINDOW_BYTES, snapshot, tcp_options};
@@ -53,6 +53,11 @@ pub trait PeerHandler: Send + Sync + 'static {
 
     /// Returns true if the cluster has evicted this voter.
     fn has_evicted(&self, _: VoterId) -> bool {
+        false
+    }
+
+    /// Returns true if the cluster has a functional level that no earlier release can run.
+    fn excludes_older_releases(&self) -> bool {
         false
     }
 
@@ -153,6 +158,9 @@ impl PeerService {
             // This is its only way to find out: it was down during the eviction, and no leader sends it the log any
             // more.
             return Err(evicted(self.identity.me));
+        }
+        if Identity::is_older(request.metadata()) && self.handler.excludes_older_releases() {
+            return Err(outdated());
         }
         self.trust.check(caller, peer_key(request)).map_err(|why| auth_failure(caller, why))?;
         Ok(caller)

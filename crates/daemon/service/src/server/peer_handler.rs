@@ -10,6 +10,7 @@ use cluster_state::command::{LogCommand, MemberCommand, VaultCommand};
 use cluster_state::outcome::Reply;
 use consensus::Beat;
 use consensus::io::{Message, Role};
+use model::level::SUPPORTED_VERSIONS;
 use model::{Guid, NodeId, Refusal, Request, VoterId, Win32Code};
 use node::Input;
 use peer_proto::forward::Forwarded;
@@ -66,6 +67,10 @@ impl PeerHandler for PeerRequestHandler {
 
     fn has_evicted(&self, voter: VoterId) -> bool {
         self.api.router.latest.get().state.has_evicted(voter)
+    }
+
+    fn excludes_older_releases(&self) -> bool {
+        self.api.router.latest.get().state.version().level >= SUPPORTED_VERSIONS.highest.level
     }
 
     fn forced_from(&self) -> Vec<Guid> {
