@@ -4,7 +4,6 @@ use crate::Client;
 use crate::connection::rpc;
 use crate::request::decode_reply;
 use crate::request::plan::cannot_be_planned;
-use model::level::SUPPORTED_VERSIONS;
 use model::{Refusal, Win32Code};
 use proto::client::{HandOverRequest, LocalStatus};
 use std::sync::atomic::Ordering;
@@ -59,7 +58,7 @@ impl Client {
             return refusal;
         }
         match self.cluster().await {
-            Ok(cluster) if cluster.functional_level < SUPPORTED_VERSIONS.lowest.level.into() => {
+            Ok(cluster) if !cluster.allows_rolling_upgrade() => {
                 let message = format!(
                     "There is no rolling upgrade from functional level {}, so the old service keeps running: stop all \
                      nodes, install this release on each, and then start them",

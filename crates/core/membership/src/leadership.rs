@@ -322,14 +322,14 @@ impl Leadership {
         context: &LeaderContext<'_>,
         renewals: &Renewals,
         releases: &PendingReleases,
-    ) -> Option<BootTime> {
+    ) -> BootTime {
         let round = self.rounds.next_wake(self.next_round_spacing_ms(now, context, renewals));
         // A removal that is already due waits for a round, which is covered above.
         let dues = self.due(now, context, renewals).into_iter().map(|(_, _, due)| due).chain([self.none_due_before]);
         let removal = dues.map(|due| due.plus_ns(1)).filter(|due| *due > now).min();
-        [Some(round), removal, self.grantor.next_repeat(), releases.next_wake(context.members)]
+        [removal, self.grantor.next_repeat(), releases.next_wake(context.members)]
             .into_iter()
             .flatten()
-            .min()
+            .fold(round, BootTime::min)
     }
 }

@@ -163,9 +163,10 @@ impl Machine {
     /// Returns when `handle` must be called again if nothing arrives earlier. The result is later than the last `now`,
     /// or the maximum time.
     pub fn next_wake(&self) -> BootTime {
-        let leading = self.leadership.as_ref().and_then(|leadership| {
-            leadership.next_wake(self.now, &self.leader_context(), &self.renewals, &self.releases)
-        });
+        let leading = self
+            .leadership
+            .as_ref()
+            .map(|leadership| leadership.next_wake(self.now, &self.leader_context(), &self.renewals, &self.releases));
         let wakes = [self.holder.next_wake(self.members.freeze_timeout_ms()), self.relay.next_wake(), leading];
         let next = wakes.into_iter().flatten().min().unwrap_or(BootTime(u64::MAX));
         if self.is_batching { next.max(self.now.plus_ns(1)) } else { next }

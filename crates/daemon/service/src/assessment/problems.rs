@@ -52,16 +52,11 @@ fn of_node(node: &NodeView, freshness: Freshness, level: u16) -> Option<Problem>
             _ => None,
         },
         NodeState::Unknown => Some(Problem::new("node", &node.name, "missing", "it does not answer")),
-        // Its own program cannot say so: it does not understand the entry that raised the level.
-        NodeState::Down if highest_level(node).is_some_and(|highest| highest < level) => problem(&format!(
+        NodeState::Down if node.highest_level().is_some_and(|highest| highest < level.into()) => problem(&format!(
             "it last ran a release that cannot join at functional level {level}; install this release there, and start it"
         )),
         _ => problem(""),
     }
-}
-
-fn highest_level(node: &NodeView) -> Option<u16> {
-    node.highest_version.split('.').next()?.parse().ok()
 }
 
 fn of_group(group: &GroupView) -> Option<Problem> {

@@ -47,10 +47,6 @@ fn numbers(version: &str) -> Vec<u32> {
     version.split(['.', '-', '+']).map_while(|number| number.parse().ok()).collect()
 }
 
-fn highest_level(node: &NodeView) -> Option<u32> {
-    numbers(&node.highest_version).first().copied()
-}
-
 fn resume_command(node: &str) -> String {
     shell::quorate(&["node", "resume", node, "--failback", "immediate"])
 }
@@ -69,7 +65,7 @@ impl UpgradePlanView {
             functional_level: cluster.functional_level,
             target_level: nodes
                 .iter()
-                .filter_map(highest_level)
+                .filter_map(NodeView::highest_level)
                 .fold(SUPPORTED_VERSIONS.highest.level.into(), u32::max),
             warnings: Self::incompatibilities(findings),
             steps: Vec::new(),
@@ -102,7 +98,7 @@ impl UpgradePlanView {
 
     /// Returns the plan for a cluster that is too old for a rolling upgrade, and `None` for any other.
     pub(crate) fn with_downtime(cluster: &ClusterView) -> Option<Self> {
-        if cluster.functional_level >= SUPPORTED_VERSIONS.lowest.level.into() {
+        if cluster.allows_rolling_upgrade() {
             return None;
         }
         let mut plan = UpgradePlanView {
@@ -141,7 +137,7 @@ impl UpgradePlanView {
     fn add_node(&mut self, node: &NodeView, findings: &[Finding], is_alone: bool) {
         let (name, is_paused) = (node.name.as_str(), node.state == "Paused");
         let has = |check: &str| findings.iter().any(|it| it.node == name && it.check == check);
-        let is_old = highest_level(node).is_some_and(|level| level < self.target_level)
+        let is_old = node.highest_level().is_some_and(|level| level < self.target_level)
             || !node.version.is_empty() && numbers(&node.version) < numbers(&self.version);
         if has(REACHABLE_CHECK) || node.state != "Up" && !is_paused {
             let text = format!(
