@@ -2,10 +2,11 @@
 //! separate object, created only if it does not exist. No version is overwritten or deleted.
 
 use crate::encoding::{COMMITTED, Owner, apply_committed, decode, encode, encode_committed};
+use crate::resolver::LastKnownAddresses;
 use crate::{WitnessStore, WitnessStoreError, run_on};
 use consensus::io::{LogEnd, Record};
 use futures_util::TryStreamExt;
-use futures_util::future::{join, try_join};
+use futures_util::future::{join, try_join, try_join_all};
 use model::Guid;
 use object_store::aws::AmazonS3Builder;
 use object_store::azure::{AzureConfigKey, MicrosoftAzureBuilder};
@@ -29,6 +30,9 @@ const BACKOFF: BackoffConfig =
 const CACHE_TTL: Duration = Duration::from_secs(1);
 /// Name of the object, next to the versions, that is used to test conditional writes.
 const CHECK_OBJECT: &str = "check";
+/// The first round also opens the connections, so that the writes of the others arrive together.
+const RACE_ROUNDS: usize = 3;
+const RACE_WRITERS: usize = 4;
 const AZURE_DOMAIN: &str = "core.windows.net";
 
 /// The cloud storage provider.
@@ -140,6 +144,14 @@ impl Cloud {
         }
     }
 
+    /// Tries to create the object several times at once, and returns how many of these writes succeed.
+    fn count_creations(&self, path: &Path, writers: usize) -> Result<usize, WitnessStoreError> {
+        let created = self.request(path, |cloud, path| async move {
+            try_join_all((0..writers).map(|_| cloud.put_if_absent(&path, CHECK_OBJECT))).await
+        })?;
+        Ok(created.into_iter().filter(|was_created| *was_created).count())
+    }
+
     /// Creates the object. Returns false if another node created it.
     async fn create(&self, path: &Path, text: &str) -> Result<bool, Error> {
         let mut retries = 0..RETRIES;
@@ -207,6 +219,7 @@ fn open(bucket: &Bucket, url: Option<String>, directory: &Path) -> Result<Arc<dy
     let client = ClientOptions::new()
         .with_timeout(REQUEST_TIMEOUT)
         .with_connect_timeout(REQUEST_TIMEOUT)
+        .with_dns_resolver(Arc::new(LastKnownAddresses))
         .with_allow_http(is_plain_http);
     // Building a client with system certificates fails on a machine that has none. Plain HTTP needs them only for a
     // proxy.
@@ -263,6 +276,10 @@ fn store_error(path: &Path, error: &Error) -> WitnessStoreError {
     }
 }
 
+fn created_twice(why: &str) -> WitnessStoreError {
+    WitnessStoreError::new(format!("the same object can be created twice there: {why}"))
+}
+
 impl WitnessStore for Cloud {
     fn read(&mut self) -> Result<Option<(u64, Record)>, WitnessStoreError> {
         self.cache().read = None;
@@ -293,14 +310,21 @@ impl WitnessStore for Cloud {
 
     fn check_exclusive_create(&mut self) -> Result<(), WitnessStoreError> {
         let path = self.directory.clone().join(CHECK_OBJECT);
-        let create =
-            || self.request(&path, |cloud, path| async move { cloud.put_if_absent(&path, CHECK_OBJECT).await });
-        match create()? && create()? {
-            true => Err(WitnessStoreError::new(
-                "the same object can be created twice there: the service ignores If-None-Match",
-            )),
+        match self.count_creations(&path, 1)? == 1 && self.count_creations(&path, 1)? == 1 {
+            true => Err(created_twice("the service ignores If-None-Match")),
             false => Ok(()),
         }
+    }
+
+    fn check_deserves_vote(&mut self) -> Result<(), WitnessStoreError> {
+        self.check_exclusive_create()?;
+        for round in 0..RACE_ROUNDS {
+            let path = self.directory.clone().join(format!("{CHECK_OBJECT}-{round}"));
+            if self.count_creations(&path, RACE_WRITERS)? > 1 {
+                return Err(created_twice("the service does not check If-None-Match atomically"));
+            }
+        }
+        Ok(())
     }
 }
 

@@ -9,6 +9,7 @@ use crate::{WitnessStore, WitnessStoreError};
 use consensus::io::{LogEnd, Record};
 use model::Guid;
 use rustix::io::Errno;
+use rustix::process::{getegid, geteuid};
 use std::fs::{self, File};
 use std::io::{ErrorKind, Write};
 use std::os::unix::fs::MetadataExt;
@@ -83,6 +84,28 @@ fn store_error(path: &Path, error: &std::io::Error) -> WitnessStoreError {
     WitnessStoreError::new(format!("{}: {error}", path.display()))
 }
 
+/// Whoever can move the record aside, or a directory above it, can give the vote to a second node.
+fn check_others_cannot_move(share: &Path, own_uid: u32) -> Result<(), WitnessStoreError> {
+    const STICKY: u32 = 0o1000;
+    let (users, groups) = ([0, own_uid, geteuid().as_raw()], [0, getegid().as_raw()]);
+    for directory in share.canonicalize().map_err(|error| store_error(share, &error))?.ancestors() {
+        let metadata = fs::metadata(directory).map_err(|error| store_error(directory, &error))?;
+        let others = if groups.contains(&metadata.gid()) { 0o002 } else { 0o022 };
+        let remedy = if !users.contains(&metadata.uid()) {
+            format!("give it to the user {own_uid}")
+        } else if metadata.mode() & others != 0 && metadata.mode() & STICKY == 0 {
+            "take away their right to write (chmod go-w)".into()
+        } else {
+            continue;
+        };
+        let path = directory.display();
+        return Err(WitnessStoreError::new(format!(
+            "other users can change {path}, and so give the vote away: {remedy}"
+        )));
+    }
+    Ok(())
+}
+
 /// Returns the highest version among the file names.
 fn latest_version(directory: &Path) -> std::io::Result<Option<u64>> {
     let mut latest = None;
@@ -141,6 +164,16 @@ impl WitnessStore for FileShare {
         fs::rename(&draft.0, &path).map_err(|error| store_error(&path, &error))
     }
 
+    fn check_deserves_vote(&mut self) -> Result<(), WitnessStoreError> {
+        // A server may map root to another user.
+        let own = Draft::create(&self.share, "")?;
+        check_others_cannot_move(
+            &self.share,
+            fs::metadata(&own.0).map_err(|error| store_error(&own.0, &error))?.uid(),
+        )?;
+        self.check_exclusive_create()
+    }
+
     fn check_exclusive_create(&mut self) -> Result<(), WitnessStoreError> {
         let (first, second) = (Draft::create(&self.share, "")?, Draft::create(&self.share, "")?);
         let name = Draft::named_in(&self.share);
@@ -150,6 +183,27 @@ impl WitnessStore for FileShare {
                 "{}: the same file can be created twice there",
                 self.share.display()
             ))),
+        }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use std::os::unix::fs::PermissionsExt;
+
+    #[test]
+    fn share_that_others_can_change_is_refused() {
+        let parent = tempfile::tempdir().unwrap();
+        let share = parent.path().join("share");
+        fs::create_dir(&share).unwrap();
+        for (of_parent, of_share, is_accepted) in
+            [(0o755, 0o755, true), (0o755, 0o777, false), (0o777, 0o755, false), (0o1777, 0o1777, true)]
+        {
+            fs::set_permissions(parent.path(), fs::Permissions::from_mode(of_parent)).unwrap();
+            fs::set_permissions(&share, fs::Permissions::from_mode(of_share)).unwrap();
+            let result = FileShare::new(&share, Guid([1; 16]), 1).check_deserves_vote();
+            assert_eq!(result.is_ok(), is_accepted, "{of_parent:o} {of_share:o}: {result:?}");
         }
     }
 }

@@ -9,6 +9,7 @@ mod blocking;
 mod cloud;
 mod encoding;
 mod file_share;
+mod resolver;
 mod shared_disk;
 
 pub use blocking::run_on;
@@ -36,6 +37,11 @@ pub trait WitnessStore {
     /// Fails unless the store refuses to create the same object twice; a store that allows it could elect two leaders.
     /// Does not touch the record.
     fn check_exclusive_create(&mut self) -> Result<(), WitnessStoreError>;
+
+    /// Adds the checks that are too slow for each search of a record: that nobody can get the vote around that rule.
+    fn check_deserves_vote(&mut self) -> Result<(), WitnessStoreError> {
+        self.check_exclusive_create()
+    }
 }
 
 /// Error from a witness store. It may be unknown whether anything was written.

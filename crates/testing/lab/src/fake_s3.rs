@@ -16,6 +16,8 @@ pub const NAME: &str = "votes";
 pub struct Behavior {
     /// Overwrite existing objects despite `If-None-Match`.
     pub ignores_conditions: bool,
+    /// Look whether an object exists when a write arrives, but store it only after half of the latency.
+    pub checks_early: bool,
     /// Scripted results of the next writes: the HTTP status, and whether the object is stored anyway.
     pub failures: VecDeque<(u16, bool)>,
     /// Percentage of requests that fail with 503.
@@ -43,7 +45,12 @@ impl FakeBucket {
     }
 
     fn serve_request(&self, mut stream: TcpStream) -> io::Result<()> {
-        let request = Request::read(&stream)?;
+        let mut request = Request::read(&stream)?;
+        if let behavior = self.behavior()
+            && behavior.checks_early
+        {
+            request.is_conditional &= behavior.objects.contains_key(&request.target);
+        }
         // Spend half of the latency on the request and half on the response.
         let one_way = Duration::from_millis(self.behavior().latency_ms.clone().map_or(0, fastrand::u64)) / 2;
         thread::sleep(one_way);

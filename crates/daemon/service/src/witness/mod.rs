@@ -138,7 +138,7 @@ impl WitnessStores {
         /// No witness that votes has this number.
         const NUMBER: u32 = 0;
         let runtime = self.runtime.clone();
-        let check = move || Cloud::new(&bucket, cluster, NUMBER, runtime)?.check_exclusive_create();
+        let check = move || Cloud::new(&bucket, cluster, NUMBER, runtime)?.check_deserves_vote();
         self.call(NUMBER, check).await
     }
 }

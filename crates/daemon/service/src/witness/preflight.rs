@@ -65,7 +65,7 @@ async fn try_store(
 ) -> Result<(), WitnessStoreError> {
     let mut store = store?;
     let create = move || {
-        store.check_exclusive_create()?;
+        store.check_deserves_vote()?;
         store.write(1, Record::default(), Record::default())
     };
     witnesses.call(request.number, create).await?;

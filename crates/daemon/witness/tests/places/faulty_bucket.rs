@@ -5,7 +5,7 @@ use crate::kinds::{Kind, runtime};
 use consensus::io::{Record, WitnessRequest, WitnessResponse};
 use lab::fake_s3::{self, FakeBucket};
 use std::net::TcpListener;
-use witness::{Bucket, Cloud, Provider, Secret, execute};
+use witness::{Bucket, Cloud, Provider, Secret, WitnessStore, execute};
 
 fn bucket_at(listener: &TcpListener) -> Bucket {
     let endpoint = format!("http://{}", listener.local_addr().unwrap());
@@ -31,6 +31,17 @@ fn bucket_that_ignores_conditions_is_always_refused() {
     for _ in 0..3 {
         let error = execute(&mut store, WitnessRequest::Find).unwrap_err().to_string();
         assert!(error.contains("If-None-Match"), "{error}");
+    }
+}
+
+#[test]
+fn bucket_whose_conditional_writes_race_deserves_no_vote() {
+    for checks_early in [false, true] {
+        let (mut store, server) = start();
+        server.behavior().checks_early = checks_early;
+        server.behavior().latency_ms = Some(400..=400);
+        let error = store.check_deserves_vote().err().map(|error| error.to_string());
+        assert_eq!(error.as_ref().map(|error| error.contains("atomically")), checks_early.then_some(true), "{error:?}");
     }
 }
 
