@@ -1,6 +1,6 @@
 //! A watchdog device, which runs from the moment it is opened (the kernel's watchdog API).
 
-use super::configured_device;
+use super::{configured_device, no_reset};
 use rustix::fs::OFlags;
 use rustix::io::Errno;
 use std::fs::{self, File};
@@ -30,7 +30,12 @@ impl Device {
     }
 
     /// Asks for a timeout unless `seconds` is 0, and returns the one that the device has now.
+    /// Fails for a device that would not reset the machine.
     pub(super) fn set_timeout(&self, seconds: u32) -> io::Result<u32> {
+        let info = sys::watchdog::info(&self.file)?;
+        if let Some(why) = no_reset::reason(&info)? {
+            return Err(io::Error::other(format!("{} does not reset the machine: {why}", self.path.display())));
+        }
         if seconds > 0 {
             // A driver that refuses the value keeps its own, which the cluster then waits for.
             let _ = sys::watchdog::set_timeout(&self.file, seconds);

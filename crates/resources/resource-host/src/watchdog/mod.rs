@@ -4,6 +4,7 @@
 mod device;
 pub(crate) mod feeder;
 mod link;
+mod no_reset;
 
 use crate::lease::clock::boot_now;
 use crate::monitor::terminations::Terminations;

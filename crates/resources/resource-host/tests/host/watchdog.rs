@@ -76,6 +76,16 @@ async fn arm(host: &mut Host) -> WatchdogStatus {
 }
 
 #[tokio::test(flavor = "current_thread")]
+async fn device_that_only_raises_an_alarm_is_not_armed() {
+    let machine = Machine::new();
+    let dir = machine.0.path().display().to_string();
+    let wrapper = format!("env ALARM_ONLY=1 LD_PRELOAD={dir}/device.so QUORATE_WATCHDOG={dir}/device");
+    let mut host = Host::start_wrapped(&machine.0, &wrapper).await;
+    let why = format!("{dir}/device does not reset the machine: it only raises an alarm");
+    assert_eq!(arm(&mut host).await, WatchdogStatus::Failed(why));
+}
+
+#[tokio::test(flavor = "current_thread")]
 async fn file_that_is_no_watchdog_is_reported_and_left_alone() {
     let machine = Machine::new();
     let device = machine.0.file("device").display().to_string();
