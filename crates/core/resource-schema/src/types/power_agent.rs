@@ -49,6 +49,9 @@ const NON_POWER_AGENTS: &[&str] = &[
     "fence_evacuate",
     "fence_heuristics_ping",
     "fence_kdump",
+    // These rely on the daemon sbd, which cannot run beside the cluster.
+    "fence_sbd",
+    "fence_watchdog",
 ];
 
 /// Checks that this agent's success proves that a machine is off.
