@@ -14,6 +14,7 @@ mod identity;
 mod incoming;
 mod link;
 pub mod links;
+pub mod probe;
 mod queue;
 mod routes;
 pub mod service;

@@ -350,6 +350,18 @@ fn force(services: &Services, node: u32) {
     assert!(forced.status.success(), "{}", crate::support::stderr(&forced));
 }
 
+#[test]
+fn quorum_is_not_forced_beside_nodes_that_answer() {
+    let dir = tempfile::tempdir().unwrap();
+    let mut services = bootstrap_with_short_lease(dir.path(), 3);
+    wait_for_keys(&services, 3);
+    services.node(3).stop();
+    let refused = run_force(&services, 3, &["--others-are-off"]);
+    assert!(crate::support::stderr(&refused).contains("n1 is not off"), "{refused:?}");
+    services.node(3).start();
+    services.wait_all_up();
+}
+
 /// Starts the nodes that forced quorum left behind, and asserts that they exit without becoming members.
 fn assert_exit_without_joining(services: &mut Services, left_behind: &[u32]) {
     let join_count = |services: &Services, id| services.log(id).matches("this node is a member of the cluster").count();

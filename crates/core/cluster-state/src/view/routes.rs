@@ -66,6 +66,14 @@ impl State {
         others.flat_map(|other| networks.iter().filter_map(|on| self.address_between(on, *other, node))).collect()
     }
 
+    /// Returns every address at which the node may listen for peers, as `host:port`.
+    pub fn all_addresses_of(&self, node: NodeId) -> BTreeSet<String> {
+        let primary = &self.config.node(node).address;
+        let port = primary.rsplit(':').next().and_then(|port| port.parse().ok()).unwrap_or_default();
+        let others = self.config.interfaces_of_node(node).flat_map(|interface| self.addresses_of(interface));
+        others.map(|address| SocketAddr::new(address, port).to_string()).chain([primary.clone()]).collect()
+    }
+
     /// Returns whether several routes may be used. Nodes on one machine, as created by `quorate dev`, use loopback
     /// only.
     fn has_several_routes(&self, from: NodeId, to: NodeId, primary: &PrimaryAddresses) -> bool {

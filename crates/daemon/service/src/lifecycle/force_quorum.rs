@@ -6,6 +6,7 @@
 
 use crate::lifecycle::log_loss;
 use crate::lifecycle::log_loss::announce_new_node;
+use crate::peers::said_off::{self, SaidOff};
 use crate::secrets::key_file;
 use crate::settings::Settings;
 use crate::system::clock::wall_time;
@@ -43,6 +44,9 @@ pub fn force_quorum(settings_file: &Path) -> Result<ForcedNode, Refusal> {
             let message = "The service of this node is running: stop it first";
             return Refusal::new(Win32Code::ERROR_CLUSTER_NODE_UP, message).next("systemctl stop quorate");
         }
+        if let Some(refusal) = error.downcast_ref::<Refusal>() {
+            return refusal.clone();
+        }
         let message = format!("Quorum cannot be forced: {error}");
         Refusal::new(Win32Code::ERROR_CLUSTER_INVALID_REQUEST, message).next("quorate quorum force --help")
     };
@@ -73,6 +77,9 @@ fn force(settings_file: &Path, settings: Settings) -> Result<ForcedNode, Failure
     if !state.has_node(me.node) {
         return Err("this node is not part of the cluster in its log; use a node that has not been evicted".into());
     }
+    let others = state.config().nodes.keys().filter(|node| **node != me.node).map(|node| SaidOff::node(&state, *node));
+    let remedy = "start this node again or, if the nodes that answer have no quorum either, stop their services first";
+    said_off::check_blocking(others.collect(), remedy).map_err(|refusal| refusal.next("systemctl start quorate"))?;
     let last_change = state.wall();
     let instance = Guid(uuid::Uuid::new_v4().into_bytes());
     let secret = key_file::load_or_create(&settings.state_dir)?;

@@ -2,6 +2,7 @@
 
 pub(crate) mod extra_listeners;
 pub(crate) mod public_keys;
+pub(crate) mod said_off;
 pub(crate) mod tunnel;
 
 use crate::heartbeat::UdpRoute;

@@ -14,7 +14,12 @@ fn rebuilt_cluster_has_the_same_export_and_secrets() {
     sh.ok("quorate cluster set Description=mine AddEvictDelay=0; quorate group online G; quorate cluster backup saved; cp node1/state/node.key key");
     let (export, epoch) = (sh.ok("quorate export"), sh.json("quorate group show G")["epoch"].as_u64());
     assert!(["ops", "app.conf", "mine", "online: true"].iter().all(|part| export.contains(part)), "{export}");
-    drop(services);
+    let spare_dir = tempfile::tempdir().unwrap();
+    let spare = unconfigured(spare_dir.path(), 1);
+    let (old, address) = (dir.path().display(), &spare.nodes[0].arguments[1]);
+    let rehearsal = format!("quorate cluster rebuild {old}/saved --key {old}/key --others-are-off --address {address}");
+    Shell(&spare).fails(&rehearsal, "n1 is not off");
+    drop((spare, services));
     (1..=3).for_each(|id| std::fs::remove_dir_all(dir.path().join(format!("node{id}"))).unwrap());
 
     let services = unconfigured(dir.path(), 3);

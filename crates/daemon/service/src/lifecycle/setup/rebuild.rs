@@ -3,10 +3,12 @@
 
 use super::machine::{UnconfiguredMachine, io_refusal};
 use crate::lifecycle::force_quorum::write_log;
+use crate::peers::said_off::{self, SaidOff};
 use crate::secrets::key_file::{KEY_FILE_NAME, NodeSecret};
 use crate::settings::{ClusterSettings, NodeAddress, Settings};
 use crate::system::clock::wall_time;
 use crate::vault::rewrap;
+use api::keys::{self, Object};
 use cluster_state::{ForcedQuorum, State};
 use model::{Guid, NodeId, Refusal, Value, VoterId, Win32Code, shell_word};
 use os::Durability::Durable;
@@ -31,6 +33,7 @@ impl UnconfiguredMachine {
             refusal
         })?;
 
+        let old_address = backup.hive.value(&Object::Node(me).path(), keys::ADDRESS).cloned();
         let state = State::from_backup(backup.hive, me, &address.to_string(), wall_time());
         let mut state = state.map_err(|why| invalid(format!("{backup_file} cannot be used: {why}")))?;
         if state.version() > model::level::SUPPORTED_VERSIONS.highest {
@@ -39,6 +42,7 @@ impl UnconfiguredMachine {
                 state.version()
             )));
         }
+        check_old_nodes_are_off(&state, me, old_address)?;
         let wraps = rewrap(&state, me, &secret, backup.instance, instance);
         if wraps.len() != state.key_generation() as usize {
             return Err(invalid(format!(
@@ -72,6 +76,17 @@ impl UnconfiguredMachine {
         write_log(&settings.log_dir(), &self.options().settings, settings, instance, me, state, 1)
             .map_err(io::Error::other)
     }
+}
+
+/// `state` has this machine's address in place of `old_address`, at which the node `me` used to be.
+fn check_old_nodes_are_off(state: &State, me: NodeId, old_address: Option<Value>) -> Result<(), Refusal> {
+    let nodes = state.config().nodes.keys().map(|id| {
+        let mut node = SaidOff::node(state, *id);
+        node.addresses.extend(old_address.iter().filter(|_| *id == me).flat_map(Value::texts).map(ToString::to_string));
+        node
+    });
+    let remedy = "its groups would run twice, so rehearse a rebuild only in a network of its own";
+    said_off::check_blocking(nodes.collect(), remedy).map_err(|refusal| refusal.next("quorate cluster rebuild --help"))
 }
 
 fn owner_of(secret: &NodeSecret, backup: &Backup) -> Option<NodeId> {
