@@ -37,6 +37,7 @@ pub const SETTINGS: &[Settings] = &[
     Settings { level: 4, kind: ObjectKind::Cluster, names: &["RetryBackoff", "WatchdogTimeout"] },
     Settings { level: 4, kind: ObjectKind::Group, names: &["HookStyle", "OwnerSelection"] },
     Settings { level: 4, kind: ObjectKind::Resource, names: &["StartFailureIsFatal"] },
+    Settings { level: 5, kind: ObjectKind::Cluster, names: &[model::watchdog::NEVER_PAUSED_PROPERTY] },
 ];
 
 /// Keys below the root.

@@ -32,6 +32,10 @@ pub struct VersionRange {
 pub enum Feature {
     /// Each log entry has the code of its reply, which every replay has to reach too (decision 0008).
     StoredResults,
+    /// Only a confirmed stop, or fencing, ends the wait for what can outlive a lease (policies 22.1).
+    StopProof,
+    /// A drain ends when its last group is deleted, and a rolling restart when its copy can no longer start.
+    AbandonedWork,
 }
 
 /// Name of the validation check for what an upgrade changes.
@@ -50,7 +54,7 @@ pub const SUPPORTED_VERSIONS: VersionRange =
 impl Version {
     pub fn supports(self, feature: Feature) -> bool {
         match feature {
-            Feature::StoredResults => self.level >= 5,
+            Feature::StoredResults | Feature::StopProof | Feature::AbandonedWork => self.level >= 5,
         }
     }
 

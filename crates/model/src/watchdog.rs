@@ -5,9 +5,13 @@ use crate::BootTime;
 
 /// The cluster property that turns watchdog fencing on.
 pub const TIMEOUT_PROPERTY: &str = "WatchdogTimeout";
+/// The cluster property that lets the watchdog of a virtual machine end a wait.
+pub const NEVER_PAUSED_PROPERTY: &str = "NodesAreNeverPaused";
 pub const DEFAULT_TIMEOUT_S: u32 = 5;
 /// The name of the watchdog's findings in `quorate validate`.
 pub const CHECK: &str = "watchdog";
+/// The name of the finding that a group could not leave a silent node.
+pub const FENCING_CHECK: &str = "fencing";
 /// The name of the finding that a hypervisor can pause a node together with its clock and its watchdog.
 pub const HYPERVISOR_CHECK: &str = "hypervisor";
 

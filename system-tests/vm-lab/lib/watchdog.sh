@@ -10,6 +10,7 @@ configure_watchdog() {
 
 enable_watchdogs() {
     # An emulator on a busy host can stall for longer than the default timeout.
+    on n1 quorate cluster set NodesAreNeverPaused=1
     on n1 quorate cluster watchdog on --seconds "${QUORATE_VM_WATCHDOG_SECONDS:-30}"
     on n2 grep -qx active /sys/class/watchdog/watchdog0/state
 }

@@ -93,6 +93,10 @@ impl Demand {
         if self.nodes.iter().all(|node| Some(*node) == self.drained) {
             self.workloads.clear();
         }
+        // Without fencing, the script waits for a node that cannot confirm its stop.
+        if self.any_side || self.nodes.len() < scenario.nodes.len() {
+            self.waive(&[Workload::Script]);
+        }
         // Nothing can take its lock from a process on a machine that stands still.
         if scenario.injections.iter().any(|injection| injection.suspends(injection.node)) {
             self.waive(&[Workload::Lock]);

@@ -1,7 +1,6 @@
 //! Nothing runs twice, and no address answers on two nodes.
 
 use super::Scenario;
-use crate::fault::Fault;
 use crate::finding::{Finding, Kind};
 use crate::observe::address::Ownership;
 use crate::observe::ledger::Instance;
@@ -39,14 +38,8 @@ impl Exclusion<'_> {
     /// Returns whether the manual says that only a watchdog or a power agent prevents this. The lab has neither.
     fn needs_fencing(&self, workload: Workload, old: &Instance) -> bool {
         let was_suspended = self.scenario.injections.iter().any(|injection| injection.suspends(&old.node));
-        if workload == Workload::Script {
-            // No daemon was left to call `terminate`.
-            return was_suspended
-                || [Fault::DaemonsKilled, Fault::HostFrozen]
-                    .iter()
-                    .any(|fault| self.scenario.has_at(&old.node, *fault));
-        }
-        was_suspended && old.last_ns <= self.repaired_ns + WAKE_UP_NS
+        // The next owner of the script waits for its `terminate`.
+        was_suspended && workload != Workload::Script && old.last_ns <= self.repaired_ns + WAKE_UP_NS
     }
 }
 

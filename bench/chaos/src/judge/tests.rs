@@ -87,10 +87,10 @@ fn overlap_or_reused_epoch_is_found() {
 }
 
 #[test]
-fn only_the_script_may_overlap_without_its_daemons() {
+fn no_workload_may_overlap_without_its_daemons() {
     let both = [instance(3, "n1", 0, 24), instance(4, "n2", 20, 40)];
     assert_eq!(overlaps(Fault::DiskHangs, Workload::Script, &both), [Kind::RunsTwice]);
-    assert_eq!(overlaps(Fault::HostFrozen, Workload::Script, &both), []);
+    assert_eq!(overlaps(Fault::HostFrozen, Workload::Script, &both), [Kind::RunsTwice]);
     for fault in [Fault::CutOff, Fault::DiskHangs, Fault::HostFrozen, Fault::DaemonsKilled] {
         assert_eq!(overlaps(fault, Workload::Plain, &both), [Kind::RunsTwice]);
     }

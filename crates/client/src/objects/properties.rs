@@ -118,6 +118,7 @@ properties! {
         MINIMUM_PREEMPTOR_PRIORITY: u32 = "MinimumPreemptorPriority";
         MIXED_MODE: u32 = "MixedMode";
         NETFT_IP_SEC_ENABLED: u32 = "NetftIPSecEnabled";
+        NODES_ARE_NEVER_PAUSED: u32 = "NodesAreNeverPaused";
         PLACEMENT_OPTIONS: u32 = "PlacementOptions";
         PLUMB_ALL_CROSS_SUBNET_ROUTES: u32 = "PlumbAllCrossSubnetRoutes";
         PREFERRED_SITE: String = "PreferredSite";

@@ -42,6 +42,8 @@ pub struct InjectedFaults {
     pub forget_epochs: bool,
     /// Groups stay on a node that fails their checks (violates policies 32.3).
     pub ignore_node_checks: bool,
+    /// A timer ends the wait for a service on a silent node (violates policies 22.1).
+    pub trust_timer: bool,
     /// A copy stops under the groups that depend on it (violates policies 33.8).
     pub ignore_copy_dependents: bool,
     /// Groups do not wait for the watchdog of a lost node (violates leases 37).

@@ -39,14 +39,14 @@ pub(crate) fn estimate(configuration: &Configuration) -> Vec<Failover> {
         _ => None,
     };
     let estimate = |((name, group), awaited): (&(String, Group), Vec<&Resource>)| {
-        let exclusive: Vec<&Resource> =
-            awaited.iter().copied().filter(|it| leftover(it) == Leftover::Exclusive).collect();
-        let wait_ms = reset_ms.filter(|_| !awaited.is_empty()).or(exclusive.is_empty().then(|| stop_ms(&awaited)));
+        let fenced: Vec<&Resource> = awaited.iter().copied().filter(|it| leftover(it) != Leftover::Harmless).collect();
+        let longest_ms = awaited.iter().map(|it| terminate_ms(it)).max().unwrap_or(0);
+        let wait_ms = if fenced.is_empty() { Some(longest_ms) } else { reset_ms };
         Failover {
             group: name.clone(),
             ms: wait_ms.map(|ms| DETECTION_MS + ms),
-            awaited: if wait_ms.is_some() { awaited } else { exclusive }.iter().map(|it| it.name.clone()).collect(),
-            has_watchdog: reset_ms.is_some(),
+            awaited: if fenced.is_empty() { &awaited } else { &fenced }.iter().map(|it| it.name.clone()).collect(),
+            has_watchdog: reset_ms.is_some() && !fenced.is_empty(),
             providers: group
                 .depends_on
                 .iter()
@@ -63,7 +63,8 @@ fn awaited_resources<'a>(group: &'a Group, by_name: &BTreeMap<&String, &'a Group
     let is_primary = group.resources.iter().any(|it| it.type_name == "Primary Role");
     let providers = group.depends_on.iter().filter(|_| is_primary).filter_map(|name| by_name.get(name));
     let promoted = providers.flat_map(|it| &it.resources).filter(|it| it.properties.get("PromotedMax").is_some());
-    let is_awaited = |it: &&Resource| matches!(leftover(it), Leftover::Service | Leftover::Exclusive);
+    let is_awaited =
+        |it: &&Resource| matches!(leftover(it), Leftover::Harmless | Leftover::Service | Leftover::Exclusive);
     group.resources.iter().chain(promoted).filter(is_awaited).collect()
 }
 

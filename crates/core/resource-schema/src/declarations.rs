@@ -56,7 +56,7 @@ pub enum Proof {
     Gate,
     /// The next owner has taken the disk's reservation.
     Reservation,
-    /// `terminate` has succeeded, or its time is over. The latter proves nothing.
+    /// `terminate` has succeeded, or its time is over. The latter proves nothing, so only a declaration leads here.
     TerminateOrTimer,
     /// `terminate` has succeeded, or the machine is off.
     TerminateOrOff,

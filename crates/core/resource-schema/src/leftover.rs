@@ -14,11 +14,14 @@ pub enum Leftover {
     /// State that cannot harm the next owner: an export that clients cannot reach without the group's address, or a
     /// disk from which the next owner fences this node. `terminate` removes it, but no other node waits for that.
     Fenced,
-    /// Something that another daemon runs, as after `systemctl start`. Only `terminate` stops it, and other nodes wait
-    /// for as long as that may take.
+    /// A service of which the administrator has declared that a second copy does no harm. Other nodes wait for as long
+    /// as `terminate` may take.
+    Harmless,
+    /// Something that another daemon runs, as after `systemctl start`. Other nodes wait until `terminate` has stopped
+    /// it or the machine is off.
     Service,
-    /// Kernel state that only one node may have, such as a mounted file system. Other nodes wait indefinitely, until
-    /// `terminate` has removed it or the machine is off.
+    /// Kernel state that only one node may have, such as a mounted file system. Other nodes wait as for a service,
+    /// whatever TerminateTimeout says.
     Exclusive,
 }
 
@@ -41,7 +44,7 @@ pub struct ResourceSettings<'a> {
 pub const LEFTOVER: &str = "Leftover";
 pub(crate) const LEFTOVER_PROPERTY: Property = text(
     LEFTOVER,
-    "what remains after its processes are killed: none, service (such as a container) or exclusive (such as a mounted disk)",
+    "what remains after its processes are killed: none, harmless (a second copy does no harm), service (such as a container) or exclusive (such as a mounted disk)",
 );
 
 impl ResourceSettings<'_> {
@@ -75,7 +78,12 @@ impl ResourceSettings<'_> {
 impl Leftover {
     /// Parses a value of [`LEFTOVER`].
     pub fn parse(word: &str) -> Option<Leftover> {
-        let words = [("none", Leftover::Nothing), ("service", Leftover::Service), ("exclusive", Leftover::Exclusive)];
+        let words = [
+            ("none", Leftover::Nothing),
+            ("harmless", Leftover::Harmless),
+            ("service", Leftover::Service),
+            ("exclusive", Leftover::Exclusive),
+        ];
         words.into_iter().find(|(known, _)| known.eq_ignore_ascii_case(word.trim())).map(|(_, leftover)| leftover)
     }
 
@@ -85,7 +93,7 @@ impl Leftover {
         let limit_ms = terminate_limit_ms(terminate_timeout, deadlock_timeout_ms);
         match self {
             Leftover::Nothing => 0,
-            Leftover::Service => limit_ms,
+            Leftover::Harmless | Leftover::Service => limit_ms,
             Leftover::Fenced | Leftover::Exclusive if limit_ms == 0 => TERMINATE_TIMEOUT_MS,
             Leftover::Fenced | Leftover::Exclusive => limit_ms,
         }
@@ -152,6 +160,8 @@ mod tests {
         check("ocf:heartbeat:Filesystem", &[("fstype", "beegfs"), (LEFTOVER, "service")], Service);
         check("DRBD", &[(LEFTOVER, "none")], Exclusive);
         check("Generic Service", &[(LEFTOVER, "service")], Service);
+        check("Generic Service", &[("UnitType", "oneshot")], Service);
+        check("Generic Service", &[("UnitType", "oneshot"), (LEFTOVER, "harmless")], Leftover::Harmless);
     }
 
     #[test]

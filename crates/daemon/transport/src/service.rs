@@ -56,7 +56,7 @@ pub trait PeerHandler: Send + Sync + 'static {
         false
     }
 
-    /// Returns true if the cluster has a functional level that no earlier release can run.
+    /// Returns true if the cluster has a functional level that only this release can run.
     fn excludes_older_releases(&self) -> bool {
         false
     }

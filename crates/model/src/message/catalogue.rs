@@ -540,6 +540,12 @@ events! {
     1061 "A value or key in the cluster database was renamed."
         "An application had stored it under a name that a later functional level uses for a setting."
         "Tell the application the new name. If it was meant as that setting, set the property.";
+    1070 "A group is not started, because part of it may still be running on its old node."
+        "The old node stopped responding while it ran a script, an agent or a oneshot unit, and no watchdog fences it."
+        "Start the node again, or switch the machine off and confirm that: `quorate node confirm-off NODE`. A watchdog or a power agent does that for you.";
+    1072 "A group is not started, because it may have been started by hand on its old node."
+        "It left that node in maintenance mode, and the cluster cannot see what an administrator has started."
+        "Stop it there and end maintenance mode, or switch the machine off and confirm that: `quorate node confirm-off NODE`.";
 }
 
 #[cfg(test)]

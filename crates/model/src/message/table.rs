@@ -712,8 +712,8 @@ message_table! {
     1000 GroupWaitsForReset { group limit node } "Group \"{group}\" waits for up to {limit}, until {node} has stopped it or has been reset by its watchdog.";
     1001 ResetIsAwaited { node time } "{node} may still run it; within {time} that node has stopped it or has been reset by its watchdog";
     1002 WatchdogHasFenced { node } "{node} has stopped it, or has been reset by its watchdog";
-    1003 GroupWaitsForConfirmation { group node next } "Group \"{group}\" is not started: {node} responds, but has not confirmed that the group has stopped there. It starts when {node} does, or when an administrator has stopped it by hand and confirms that: `{next}`.";
-    1004 StopIsUnconfirmed { node next } "{node} has not confirmed that it has stopped there; once you have stopped it by hand, or that machine is off: `{next}`";
+    1003 GroupWaitsForConfirmation { group node next } "Group \"{group}\" is not started: {node} responds, but has not confirmed that the group has stopped there. It starts when {node} does, or when an administrator confirms that the machine is off: `{next}`.";
+    1004 StopIsUnconfirmed { node next } "{node} has not confirmed that it has stopped there; stop it there or, when that machine is off: `{next}`";
     1005 NodeHasConfirmedStop { node } "{node} confirmed that it has stopped there";
     1006 WatchdogIsArmed { node timeout } "The watchdog of {node} is armed with a timeout of {timeout}.";
     1007 WatchdogIsOff { node } "The cluster no longer relies on the watchdog of {node}.";
@@ -761,4 +761,11 @@ message_table! {
     // Migration.
     1060 DataWasRaised { old version } "The stored data was raised from functional level {old} to {version}.";
     1061 DataWasSetAside { what name } "{what} was renamed to \"{name}\", because its name now has a meaning of its own.";
+    // Waits that only proof ends.
+    1070 GroupWaitsForProof { group node next } "Group \"{group}\" is not started: {node} stopped responding, and part of the group may still be running there. It starts when {node} confirms the stop, or when an administrator confirms that the machine is off: `{next}`.";
+    1071 ServiceMayBeThere { node next } "{node} stopped responding and may still run part of it; when that machine is off: `{next}`";
+    1072 GroupWaitsForMaintenance { group node next } "Group \"{group}\" is not started: it was in maintenance mode on {node}, and may have been started by hand there. Once nothing of it runs there, end that mode: `{next}`.";
+    1073 HandStartedCopyMayBeThere { node } "it may have been started by hand on {node}; once nothing of it runs there, end its maintenance mode";
+    1074 ServiceMayBeLeftOnNode { node group } "Part of group \"{group}\" may still be running on {node}; make sure that the machine is off, then confirm it";
+    1075 MaintenanceIsOverOn { node } "its maintenance on {node} is over";
 }

@@ -549,6 +549,9 @@ pub mod node_command {
         pub version: u32,
         #[prost(message, optional, tag = "2")]
         pub watchdog: ::core::option::Option<WatchdogStatus>,
+        /// The node is a virtual machine. From level 5.
+        #[prost(bool, tag = "3")]
+        pub can_be_paused: bool,
     }
     #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
     pub struct WatchdogStatus {

@@ -50,7 +50,11 @@ pub(super) async fn export(session: &Session<'_>, args: Export) -> Result<Outcom
 pub(super) async fn apply(session: &Session<'_>, args: Apply) -> Result<Outcome, Failure> {
     let file = args.file.or(args.filename).expect("only --schema does without");
     let source = Source::read(session, file, args.prune, args.keep_states)?;
-    apply_source(session, &source).await
+    let outcome = apply_source(session, &source).await?;
+    if let Ok(groups) = session.client.groups().await {
+        session.warn_without_fencing(groups.into_iter().map(|group| group.id).collect()).await;
+    }
+    Ok(outcome)
 }
 
 /// Exit status 1 means that there are differences, so refusals exit with the usage status instead.

@@ -203,6 +203,15 @@ impl IntoReply for Reply {
 }
 
 impl Session<'_> {
+    /// Says if one of the groups could not leave a dead node. The change is made by now, and `status` repeats the
+    /// warning, so a failure to ask is no failure of the command.
+    pub(crate) async fn warn_without_fencing(&self, groups: Vec<String>) {
+        let findings = self.client.brief_assessment(groups).await.map(|it| it.findings).unwrap_or_default();
+        for finding in findings.iter().filter(|finding| finding.check == model::watchdog::FENCING_CHECK) {
+            self.output.warn(&format!("{}; see `{}`", finding.text, finding.next));
+        }
+    }
+
     /// For a step outside the cluster's state, which no dry run can simulate. With `--plan`, adds its description to the
     /// plan and returns true; the caller then skips the step.
     pub(crate) fn describe_if_planning(&self, description: String) -> bool {

@@ -83,7 +83,25 @@ fn failed_terminate_blocks_the_group_until_a_retry_succeeds() {
     fixture.lose_owner_with("stuck");
     fixture.wait_for_output("n1", &["explain", "Box"], "quorate node confirm-off n3");
     fixture.wait_for_output("n1", &["status"], "may still be running there");
+    let refusal = fixture.cluster.json(&fixture.lab, "n1", &["node", "confirm-off", "n3"]).unwrap_err();
+    assert!(format!("{refusal:?}").contains("n3 is not off"), "{refusal:?}");
     fixture.repair("stuck");
+    fixture.expect_clean_failover();
+}
+
+#[test]
+fn group_of_a_silent_node_waits_until_that_is_confirmed_off() {
+    let Some(fixture) = Fixture::start() else { return };
+    let run = |arguments: &[&str]| fixture.cluster.json(&fixture.lab, "n1", arguments);
+    fixture.wait_for_output("n1", &["status"], "Box cannot leave n1, n2 or n3 by itself");
+    fixture.lab.isolate("n3", Networks::Both);
+    fixture.wait_for_output("n1", &["group", "show", "Box"], "n3 stopped responding and may still run part of it");
+    let refusal = run(&["group", "delete", "Box", "--force"]).unwrap_err();
+    assert!(format!("{refusal:?}").contains("ERROR_INVALID_STATE"), "{refusal:?}");
+    wait::until("n3 has stopped the services", DEADLINE, || {
+        (!fixture.lab.dir().join("first.runs").exists()).then_some(())
+    });
+    run(&["node", "confirm-off", "n3"]).unwrap();
     fixture.expect_clean_failover();
 }
 

@@ -73,6 +73,7 @@ pub enum Canary {
     GrantToIsolatedNode,
     SkipGracePeriod,
     TrustElapsedTime,
+    TrustTimer,
     FeedWhileTerminateFails,
     ChangeWatchdogEarly,
     SkipResetWait,
@@ -143,6 +144,7 @@ pub const CANARIES: &[(Canary, &str)] = &[
     (Canary::ThawLostAttempts, "a node rejoins and thaws groups that have moved meanwhile (leases 29, 33)"),
     (Canary::GrantToIsolatedNode, "an isolated node gets a lease without rejoining (leases 32)"),
     (Canary::SkipGracePeriod, "a leader removes nodes right after a pause (leases 31)"),
+    (Canary::TrustTimer, "a timer ends the wait for a service on a silent node (policies 22.1)"),
     (Canary::TrustElapsedTime, "a group starts although its last owner responds and is still stopping it (leases 34)"),
     (Canary::FeedWhileTerminateFails, "the watchdog is fed although a service cannot be stopped (leases 35)"),
     (Canary::ChangeWatchdogEarly, "a watchdog gets a longer timeout before the cluster knows it (leases 36)"),
@@ -178,7 +180,9 @@ impl Canary {
             Canary::HostIgnoresLease => "no_run_without_lease",
             Canary::ContinueAfterForcedQuorum => "one_owner",
             Canary::ForgetChildren | Canary::AcceptStaleFencingReport => "owner_by_release",
-            Canary::TrustElapsedTime | Canary::FeedWhileTerminateFails | Canary::SkipResetWait => "one_service",
+            Canary::TrustElapsedTime | Canary::TrustTimer | Canary::FeedWhileTerminateFails | Canary::SkipResetWait => {
+                "one_service"
+            }
             Canary::ChangeWatchdogEarly => "watchdog_armed",
             Canary::ForgetAttempts => "attempt_once",
             Canary::ForgetEpochs => "epoch_order",
@@ -309,7 +313,7 @@ impl Canary {
             Canary::AcknowledgeLowerTerms => Some(Rare::StalledLoops),
             Canary::AcceptUnsignedRelease => Some(Rare::FalseWords),
             Canary::IgnoreOtherCluster => Some(Rare::ForcedTwice),
-            Canary::TrustElapsedTime => Some(Rare::Scripts),
+            Canary::TrustElapsedTime | Canary::TrustTimer => Some(Rare::Scripts),
             Canary::FeedWhileTerminateFails | Canary::ChangeWatchdogEarly | Canary::SkipResetWait => {
                 Some(Rare::Watchdogs)
             }
@@ -405,6 +409,7 @@ impl Canary {
             ignore_node_checks: self == Canary::IgnoreNodeChecks,
             ignore_copy_dependents: self == Canary::IgnoreCopyDependents,
             forget_epochs: self == Canary::ForgetEpochs,
+            trust_timer: self == Canary::TrustTimer,
             skip_reset_wait: self == Canary::SkipResetWait,
             panic_on_failure: false,
         }

@@ -10,6 +10,8 @@ pub struct HostInfo {
     /// The highest version that the host supports. After a hand-over it can be lower than that of its service.
     pub version: Version,
     pub watchdog: WatchdogStatus,
+    /// A hypervisor can stop the machine together with its clock and its watchdog.
+    pub can_be_paused: bool,
 }
 
 /// Replaces the [`HostInfo`] of an active incarnation (leases 36).

@@ -18,7 +18,7 @@ use model::hive::{Hive, Key};
 use model::limit;
 use model::property;
 use model::security::access::{self, AccessList};
-use model::watchdog::TIMEOUT_PROPERTY;
+use model::watchdog::{NEVER_PAUSED_PROPERTY, TIMEOUT_PROPERTY};
 use model::{GroupId, NodeId, ResourceId, Value};
 use std::fmt;
 use std::str::FromStr;
@@ -149,6 +149,7 @@ impl Config {
             witness_latency_ms,
             freeze_timeout_ms: u64::from(freeze_timeout_s) * 1_000,
             watchdog_timeout_s: reader.dword(TIMEOUT_PROPERTY).ok().flatten().unwrap_or(0),
+            nodes_are_never_paused: matches!(reader.dword(NEVER_PAUSED_PROPERTY), Ok(Some(1))),
             retry_backoff: !matches!(reader.dword("RetryBackoff"), Ok(Some(0))),
             resiliency_default_period_s: reader.number(table, "ResiliencyDefaultPeriod")?,
             forced_quorum: reader.flag(table, keys::FIX_QUORUM)?,

@@ -131,6 +131,7 @@ pub struct ClusterConfig {
     pub freeze_timeout_ms: u64,
     /// WatchdogTimeout; 0 if watchdog fencing is off.
     pub watchdog_timeout_s: u32,
+    pub nodes_are_never_paused: bool,
     pub retry_backoff: bool,
     pub resiliency_default_period_s: u32,
     /// FixQuorum: the cluster runs without a majority of its votes.

@@ -170,6 +170,8 @@ fn node_with_leftovers(sentence: &MessageKind) -> Option<&MessageArg> {
     match sentence {
         MessageKind::GroupWaitsForTerminate { node, .. }
         | MessageKind::GroupWaitsForMount { node, .. }
+        | MessageKind::GroupWaitsForProof { node, .. }
+        | MessageKind::GroupWaitsForMaintenance { node, .. }
         | MessageKind::GroupWaitsForReset { node, .. }
         | MessageKind::GroupWaitsForConfirmation { node, .. }
         | MessageKind::GroupNotStartedAfterTerminateFailed { node, .. } => Some(node),

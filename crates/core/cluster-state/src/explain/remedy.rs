@@ -6,7 +6,7 @@ use crate::next_command::{group_command, group_set_command, node_command, resour
 use crate::policy::groups::requests::suggest_for_obstacle;
 use crate::policy::groups::waiting::WaitReason;
 use crate::policy::placement::Unsuitable;
-use crate::runtime::{LeftoverWait, Provider};
+use crate::runtime::{LeftoverCause, LeftoverWait, Provider};
 use crate::state::State;
 use model::{GroupId, NodeId, ObjectKind, ResourceId, shell_word};
 
@@ -96,6 +96,9 @@ impl State {
             WaitReason::OwnerIsolated { .. } => self.suggest_move(group),
             WaitReason::OwnerPaused(node) => self.suggest_resume(*node).or_else(|| self.suggest_move(group)),
             WaitReason::Provider(Provider::Group(provider)) => self.suggest_group_online(*provider),
+            WaitReason::Leftovers(LeftoverWait { cause: LeftoverCause::Maintenance, .. }) => {
+                Some(self.end_of_maintenance(group))
+            }
             WaitReason::Leftovers(LeftoverWait { node, until: None, .. }) => self.suggest_confirm_off(*node),
             WaitReason::Parked | WaitReason::AntiAffinity | WaitReason::Affinity | WaitReason::NoCapacity => {
                 self.easiest_remedy(group, None)

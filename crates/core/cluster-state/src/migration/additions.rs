@@ -48,6 +48,8 @@ const PRIVATE_PROPERTIES: &[(u16, &str, &str)] = &[
     (4, physical_disk::TYPE.name, "StorageInUse"),
     (4, postgresql::TYPE.name, "MaximumReplayLag"),
     (4, virtual_machine::TYPE.name, "HealthCheckGrace StorageInUse"),
+    (5, generic_service::TYPE.name, "UnitType"),
+    (5, scheduled_task::TYPE.name, "FirstTimeZone TimeZone"),
 ];
 
 pub(crate) fn level_of_type(name: &str) -> u16 {

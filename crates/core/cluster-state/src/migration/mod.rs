@@ -71,7 +71,7 @@ impl Apply<'_> {
     }
 
     /// Renames what `level` would take for a setting, and what was registered for a type that it builds in.
-    fn set_aside_application_data(&mut self, level: u16) {
+    pub(crate) fn set_aside_application_data(&mut self, level: u16) {
         let types = BUILT_IN_TYPES.iter().filter(|it| level_of_type(it.name) == level).flat_map(|it| {
             let parent = Object::ResourceType(it.name.into()).path();
             let replaced = [keys::NAME, keys::DLL_NAME, "LooksAlivePollInterval", "IsAlivePollInterval"];

@@ -22,10 +22,16 @@ impl OldRules {
         type_name: Option<&'static str>,
     ) -> impl Fn(&&'static Property) -> bool + use<> {
         move |row| match type_name {
-            _ if !self.later_properties => true,
+            _ if !self.has_later_names() => true,
             Some(type_name) => level_of_private_property(type_name, row.name) <= self.level,
             None => self.later_settings_of(kind).all(|name| name != row.name),
         }
+    }
+
+    /// Properties of a later level are user-defined if private. If common they are unknown, and values under their names
+    /// are application data. A cluster that is not formed yet has no level.
+    fn has_later_names(self) -> bool {
+        (1..SUPPORTED_VERSIONS.highest.level).contains(&self.level)
     }
 
     fn later_settings_of(self, kind: ObjectKind) -> impl Iterator<Item = &'static str> {
@@ -46,7 +52,7 @@ impl Config {
         }
         let (rules, mut hive) = (self.old_logs, Cow::Borrowed(hive));
         // Nothing here can fail but for a missing value or object, which leaves nothing to hide.
-        for name in rules.later_settings_of(object.kind()).filter(|_| rules.later_settings) {
+        for name in rules.later_settings_of(object.kind()).filter(|_| rules.has_later_names()) {
             drop(hive.to_mut().delete_value(&object.path(), name, WallTime::default()));
         }
         let switches = [

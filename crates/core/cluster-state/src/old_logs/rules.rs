@@ -100,10 +100,6 @@ old_rules! {
     below 4 {
         /// Types of a later level are user-defined.
         later_types,
-        /// Properties of a later level are unknown if common, and user-defined if private.
-        later_properties,
-        /// Values under the names of those common properties are application data.
-        later_settings,
         /// An upgrade is refused while application data has a name that would start programs or reset machines.
         reserved_names_block_upgrade,
         no_https_history,

@@ -159,6 +159,10 @@ pub enum LeftoverCause {
     Reset,
     /// The node responded when the wait should have ended (leases 34).
     Unconfirmed,
+    /// The node went silent while it ran something that only `terminate` stops.
+    Silent,
+    /// The group left the node in maintenance mode. No resource host knows what an administrator has started there.
+    Maintenance,
 }
 
 /// A group or group set that a group can wait for.

@@ -145,7 +145,9 @@ fn is_wait(text: &Message) -> bool {
             | MessageKind::GroupStartIsDelayed { .. }
             | MessageKind::GroupStaysOffline { .. }
             | MessageKind::GroupWaitsForConfirmation { .. }
+            | MessageKind::GroupWaitsForMaintenance { .. }
             | MessageKind::GroupWaitsForMount { .. }
+            | MessageKind::GroupWaitsForProof { .. }
             | MessageKind::GroupWaitsForNode { .. }
             | MessageKind::GroupWaitsForReset { .. }
             | MessageKind::GroupWaitsForTerminate { .. }

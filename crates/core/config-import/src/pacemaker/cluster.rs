@@ -131,8 +131,12 @@ fn read_option(name: &str, text: &str, context: &mut Context) -> Outcome {
         // Pacemaker is told twice the timeout of the device.
         ("fencing-watchdog-timeout", _) => use_watchdog(value::milliseconds(text).map(|ms| ms / 2_000), context),
         ("have-watchdog", _) => use_watchdog(None, context),
+        ("fencing-enabled", Some(false)) => {
+            context.has_fencing = false;
+            (Approximated, "agents for daemons get Leftover=harmless, and can run twice as before; a disk still waits")
+        }
         _ if name.contains("fenc") => {
-            (Approximated, "leases replace fencing; a disk waits until its node is back or known to be off")
+            (Approximated, "leases replace fencing; a disk or an agent waits until its node is back or known to be off")
         }
         _ if INTERNAL_OPTIONS.split(' ').any(|it| it == name) => (Exact, "only Pacemaker itself needs it"),
         _ => (Approximated, "left out; the cluster has no such option"),

@@ -31,6 +31,8 @@ pub(super) struct Context<'a> {
     /// The timeout of an action that neither has one nor finds one in `op_defaults`.
     pub default_timeout_ms: u64,
     pub start_failure_is_fatal: bool,
+    /// False for `stonith-enabled=false`: Pacemaker took over from a silent node without any proof.
+    pub has_fencing: bool,
     /// Elements whose content needs no findings of its own.
     pub covered: BTreeSet<Construct>,
     /// Pairs that took part in a lookup. Those without a finding have lost to another one.
@@ -50,6 +52,7 @@ impl<'a> Context<'a> {
             default_stickiness: 0,
             default_timeout_ms: 20_000,
             start_failure_is_fatal: true,
+            has_fencing: true,
             covered: BTreeSet::new(),
             considered: BTreeSet::new(),
             inspect,

@@ -118,7 +118,12 @@ fn report_has_the_failover_time_of_each_group() {
         + &agent("fs", "Filesystem", "");
     let times =
         |import: Import| Value::from_iter((0..4).map(|it| import.report.to_json()["failovers"][it]["ms"].take()));
-    assert_eq!(times(import(&resources, "")), json!([1500, 1500, 11_500, null]));
+    assert_eq!(times(import(&resources, "")), json!([1500, 1500, null, null]));
+    let option = "<nvpair name='stonith-enabled' value='false'/>";
+    let options = format!("<crm_config><cluster_property_set>{option}</cluster_property_set></crm_config>");
+    let unfenced =
+        crate::import_bytes(format!("<configuration>{options}<resources>{resources}</resources></configuration>"));
+    assert_eq!(times(unfenced.unwrap()), json!([1500, 1500, 11_500, null]));
     let with_sbd = import(&(resources + "<primitive id='f' class='stonith' type='external/sbd'/>"), "");
     assert_eq!(with_sbd.configuration.to_json()["cluster"]["properties"]["WatchdogTimeout"], 5);
     assert_eq!(times(with_sbd), json!([1500, 1500, 20_250, 20_250]));

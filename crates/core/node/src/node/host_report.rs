@@ -8,6 +8,7 @@ use crate::effects::Effects;
 use crate::host::{HostCommand, HostEvent};
 use crate::injected_faults::injected;
 use cluster_state::command::{HostInfo, HostReport, MemberCommand};
+use model::level::Feature;
 use model::watchdog::{WatchdogStatus, WatchdogTimes};
 use model::{BootTime, Version};
 
@@ -22,6 +23,7 @@ pub(super) struct HostReporter {
     inherited_version: Option<Version>,
     /// This machine's own settings ask for a watchdog, even if the cluster does not.
     has_local_watchdog: bool,
+    is_virtual_machine: bool,
     desired: Option<WatchdogTimes>,
     /// The index of the state from which `desired` was computed, and the time.
     refreshed: (u64, BootTime),
@@ -51,13 +53,22 @@ impl Node {
         self.host.has_local_watchdog = true;
     }
 
-    fn host_version(&self) -> Version {
-        self.host.inherited_version.unwrap_or(self.versions.highest)
+    /// Declares that a hypervisor can pause this node.
+    pub fn mark_as_virtual_machine(&mut self) {
+        self.host.is_virtual_machine = true;
+    }
+
+    fn host_info_with(&self, watchdog: WatchdogStatus) -> HostInfo {
+        HostInfo {
+            version: self.host.inherited_version.unwrap_or(self.versions.highest),
+            watchdog,
+            can_be_paused: self.host.is_virtual_machine && self.state.supports(Feature::StopProof),
+        }
     }
 
     /// Returns what is known about the host, unless it has a request to answer.
     fn host_info(&self) -> Option<HostInfo> {
-        Some(HostInfo { version: self.host_version(), watchdog: self.host.request.as_ref()?.answer.clone()? })
+        Some(self.host_info_with(self.host.request.as_ref()?.answer.clone()?))
     }
 
     pub(super) fn handle_host(&mut self, now: BootTime, event: HostEvent) {
@@ -127,7 +138,7 @@ impl Node {
         }
         let both = self.state.armed_watchdog(self.me.node).zip(self.host.desired);
         let watchdog = both.map_or(WatchdogStatus::Off, |(old, new)| WatchdogStatus::Armed(old.max(new)));
-        self.ensure_reported(now, HostInfo { version: self.host_version(), watchdog })
+        self.ensure_reported(now, self.host_info_with(watchdog))
     }
 
     fn request_watchdog(&mut self, effects: &mut Effects) {

@@ -27,9 +27,16 @@ const SAFEGUARDS: Safeguards = Safeguards {
     serving: Serving::OwnCheck,
 };
 
+pub(crate) const HARMLESS: StopCase = StopCase {
+    example: &[(LEFTOVER, "harmless")],
+    remains: "something of which a second copy does no harm",
+    proof: Proof::TerminateOrTimer,
+};
+
 /// OCF agents have the same.
 pub(crate) const STOP_CASES: &[StopCase] = &[
-    StopCase::usually("what another daemon runs for it", Proof::TerminateOrTimer),
+    StopCase::usually("what another daemon runs for it", Proof::TerminateOrOff),
+    HARMLESS,
     StopCase { example: &[(LEFTOVER, "none")], remains: "nothing", proof: Proof::Processes },
     StopCase {
         example: &[(LEFTOVER, "exclusive")],

@@ -12,10 +12,15 @@ pub const TYPE: BuiltInType = BuiltInType {
     private: &[
         text(SERVICE_NAME, "the systemd service: nginx, postgresql@15-main").required(),
         text("StartupParameters", "value of the variable STARTUP_PARAMETERS in the environment of the service"),
+        text(UNIT_TYPE, "oneshot if the unit had that type at its last start; it then has the Leftover service")
+            .read_only(),
         dword("UseNetworkName", 0, SWITCH, "the service sees the network name of its group as its host name"),
     ],
     optional: &[
-        text(LEFTOVER, "what remains until the unit is stopped, as with Type=oneshot: none, service or exclusive"),
+        text(
+            LEFTOVER,
+            "what remains until the unit is stopped, as with Type=oneshot: none, harmless, service or exclusive",
+        ),
         dword(
             TERMINATE_TIMEOUT,
             TERMINATE_TIMEOUT_MS as u64,
@@ -33,12 +38,13 @@ const SAFEGUARDS: Safeguards = Safeguards {
         runs: Runs::Anywhere,
         leftover: LeftoverRule::Depends(leftover),
         cases: &[
-            StopCase::usually("nothing, unless the unit has `Type=oneshot`", Proof::ControlGroup),
+            StopCase::usually("nothing", Proof::ControlGroup),
             StopCase {
-                example: &[(LEFTOVER, "service")],
+                example: &[(UNIT_TYPE, ONESHOT)],
                 remains: "what `ExecStart=` has set up",
-                proof: Proof::TerminateOrTimer,
+                proof: Proof::TerminateOrOff,
             },
+            super::generic_script::HARMLESS,
             StopCase {
                 example: &[(LEFTOVER, "exclusive")],
                 remains: "a mount, a disk, an address",
@@ -52,8 +58,16 @@ const SAFEGUARDS: Safeguards = Safeguards {
 };
 
 fn leftover(resource: &ResourceSettings<'_>) -> Leftover {
-    resource.declared().unwrap_or(Leftover::Nothing)
+    resource.declared().unwrap_or(if resource.text(UNIT_TYPE) == ONESHOT {
+        Leftover::Service
+    } else {
+        Leftover::Nothing
+    })
 }
+
+/// The property in which the cluster records [`ONESHOT`] before such a unit starts.
+pub const UNIT_TYPE: &str = "UnitType";
+pub const ONESHOT: &str = "oneshot";
 
 /// The name of the type.
 pub const GENERIC_SERVICE: &str = "Generic Service";

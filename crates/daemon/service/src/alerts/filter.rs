@@ -15,7 +15,9 @@ pub fn topics_of(event: &Event) -> &'static [Topic] {
         MessageKind::GroupWentAndWaits { .. } if is_serious => &[Topic::Failover, Topic::GroupFailed],
         MessageKind::GroupIsFailed { .. } if is_serious => &[Topic::GroupFailed],
         MessageKind::GroupStaysOffline { .. }
+        | MessageKind::GroupWaitsForMaintenance { .. }
         | MessageKind::GroupWaitsForMount { .. }
+        | MessageKind::GroupWaitsForProof { .. }
         | MessageKind::GroupWaitsForConfirmation { .. }
         | MessageKind::GroupNotStartedAfterTerminateFailed { .. } => &[Topic::GroupFailed],
         MessageKind::NodeIsDownBecause { .. } | MessageKind::NodeIsDownReleased { .. } if is_serious => {

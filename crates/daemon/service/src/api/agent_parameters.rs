@@ -167,7 +167,7 @@ fn check_command(state: &State, pending: &PendingResources, command: &mut Comman
         } else if !is_valid_leftover(change) {
             let noun = if kind == ObjectKind::Resource { "resource" } else { "resource-type" };
             let next = format!("quorate {noun} properties {} --private", shell_word(object));
-            let message = format!("{LEFTOVER} has to be none, service or exclusive");
+            let message = format!("{LEFTOVER} has to be none, harmless, service or exclusive");
             return Err(Refusal::new(Win32Code::ERROR_INVALID_PARAMETER, message).next(next));
         }
     }

@@ -283,6 +283,9 @@ impl OpenedService {
         if resource_host::configured_watchdog().is_some() {
             node.enable_local_watchdog();
         }
+        if crate::system::hypervisor::is_virtual_machine() {
+            node.mark_as_virtual_machine();
+        }
         Ok(OpenedService { context, listeners, log, snapshots, node, locked_at, lock, host })
     }
 }

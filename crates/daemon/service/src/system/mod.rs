@@ -6,6 +6,7 @@
 pub(crate) mod clock;
 pub(crate) mod cloud;
 pub(crate) mod http_post;
+pub(crate) mod hypervisor;
 pub(crate) mod journald;
 pub(crate) mod kernel;
 mod log_queue;

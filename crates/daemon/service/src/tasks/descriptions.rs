@@ -9,6 +9,7 @@ use model::{Attempt, ResourceId, ResourceState};
 use proto::DecodeError;
 use proto::command::value_from_wire;
 use proto::error::{decode_all, decode_guid, required};
+use resource_schema::storage_in_use::KEEP_STATUS;
 use std::collections::BTreeMap;
 use std::time::Duration;
 use tokio::sync::mpsc;
@@ -93,6 +94,8 @@ fn take_ready(pending: &mut PendingDescriptions, state: &State) -> Vec<Descripti
         };
         let is_stop_failure = update.code == STOP_FAILED.number();
         let is_ready = match runtime.state {
+            // It has no text to be overwritten, and the start may be waiting for it.
+            ResourceState::OnlinePending if update.code == KEEP_STATUS => true,
             ResourceState::OnlinePending => return true,
             // The report of the failure is still on its way.
             ResourceState::Online if is_stop_failure => return true,

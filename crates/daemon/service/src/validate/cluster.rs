@@ -29,7 +29,6 @@ pub fn findings(published: &PublishedState, me: NodeId, own: &MachineFacts, repo
     }
     findings.push(check_votes(published));
     findings.extend(state.groups_by_name().filter_map(|group| check_possible_owners(state, group.id)));
-    findings.extend(super::leftovers::findings(state));
     if state.upgrade_target().is_some_and(|target| target.level > state.version().level) {
         let text = "every node can run a higher functional level";
         findings.push(finding(Warning, "", "functional level", text, "quorate cluster upgrade --plan"));

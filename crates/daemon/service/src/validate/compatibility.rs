@@ -16,10 +16,10 @@ use os::ProgramError;
 use proto::client::{Finding, Severity};
 use resource_schema::ocf::AgentName;
 use resource_schema::types::drbd::DRBD_RESOURCE;
-use resource_schema::types::generic_service::{GENERIC_SERVICE, SERVICE_NAME, wrapper_problem};
+use resource_schema::types::generic_service::{GENERIC_SERVICE, SERVICE_NAME, UNIT_TYPE, wrapper_problem};
 use resource_schema::types::physical_disk::USE_RESERVATIONS;
 use resource_schema::types::virtual_machine::{self, DEVICES, GROUP_DISKS, IMAGE};
-use resource_schema::{DRBD, Start};
+use resource_schema::{DRBD, LEFTOVER, Leftover, Start};
 use std::net::SocketAddr;
 use std::os::unix::fs::FileTypeExt;
 use std::sync::Arc;
@@ -152,6 +152,14 @@ async fn start_problem(start: &Start, systemd: &OnceCell<Systemd>) -> Option<Pro
 async fn unit_problem(start: &Start, systemd: &OnceCell<Systemd>) -> Result<Option<Problem>, UnitError> {
     let service = systemd.get_or_try_init(Systemd::connect).await?.service(start.text(SERVICE_NAME)).await?;
     let wrapped = service.wrapped_services().await?;
+    let is_undeclared = start.leftover() == Leftover::Nothing && start.text(LEFTOVER).is_empty();
+    if wrapped.is_empty() && is_undeclared && service.is_oneshot().await? && start.property(UNIT_TYPE).is_none() {
+        let text = format!(
+            "is a oneshot unit, for which no group waits until it is started at functional level 5; then it needs \
+             fencing, unless it has {LEFTOVER}=harmless"
+        );
+        return Ok(Some((text, set_command(start, &format!("{LEFTOVER}=service")))));
+    }
     Ok(wrapper_problem(service.name(), &wrapped).map(|problem| {
         let next = set_command(start, &shell_word(&format!("{SERVICE_NAME}={}", wrapped[0])));
         (format!("cannot start, because {problem}"), next)

@@ -1,22 +1,24 @@
 //! Checks what fencing relies on: the resource hosts, their watchdogs, and clocks that never stop.
 
 use crate::finding::finding;
+use crate::system::hypervisor::is_virtual_machine;
 use cluster_state::State;
 use cluster_state::command::HostInfo;
 use cluster_state::config::NodeConfig;
-use model::level::RESOURCE_HOST_CHECK;
-use model::watchdog::{CHECK, HYPERVISOR_CHECK, WatchdogStatus};
-use model::{NodeId, shell_word};
+use model::level::{COMPATIBILITY_CHECK, Feature, RESOURCE_HOST_CHECK};
+use model::watchdog::{CHECK, FENCING_CHECK, HYPERVISOR_CHECK, NEVER_PAUSED_PROPERTY, WatchdogStatus};
+use model::{GroupId, NodeId, shell_word};
 use proto::client::Finding;
 use proto::client::Severity::{Error, Passed, Warning};
+use resource_schema::LEFTOVER;
 
 /// Returns the findings that every node can derive from the state.
 pub fn of_cluster(state: &State) -> Vec<Finding> {
-    let mut found = Vec::new();
+    let mut found = Vec::from_iter(of_groups(state, state.groups_by_name().map(|group| group.id)));
     for node in state.config().nodes.values() {
         let Some(runtime) = state.node_runtime(node.id) else { continue };
         if let Some(host) = runtime.incarnation.and(runtime.host.as_ref()) {
-            found.extend(of_host(node, host));
+            found.extend(of_host(state, node, host));
         }
         if runtime.incarnation.is_some() && runtime.quarantine.is_some() {
             let text = "it is quarantined, and gets only groups that no other node can run";
@@ -39,13 +41,48 @@ pub fn of_cluster(state: &State) -> Vec<Finding> {
 
 /// Returns the findings that only the node itself knows.
 pub fn of_this_node(state: &State, me: NodeId) -> Option<Finding> {
-    let node = state.config().nodes.get(&me).filter(|_| state.config().nodes.len() > 1 && is_virtual_machine())?;
+    let config = state.config();
+    let can_be_paused = !config.cluster.nodes_are_never_paused && is_virtual_machine();
+    let node = config.nodes.get(&me).filter(|_| config.nodes.len() > 1 && can_be_paused)?;
     let text = "a hypervisor can pause this virtual machine with its clock and its watchdog; when it continues, its \
                 groups briefly run beside their new owner";
     Some(finding(Warning, &node.name, HYPERVISOR_CHECK, text, "quorate cluster watchdog --help"))
 }
 
-fn of_host(node: &NodeConfig, host: &HostInfo) -> Vec<Finding> {
+/// Names those of the groups that would wait for an administrator after the loss of a node.
+pub fn of_groups(state: &State, groups: impl Iterator<Item = GroupId>) -> Option<Finding> {
+    let config = state.config();
+    let groups =
+        Vec::from_iter(groups.filter(|id| state.needs_fencing(*id)).map(|id| config.groups[&id].name.as_str()));
+    if groups.is_empty() || config.nodes.len() < 2 {
+        return None;
+    }
+    let nodes =
+        Vec::from_iter(config.nodes.values().filter(|node| !state.is_fenced(node.id)).map(|it| it.name.as_str()));
+    let has_effect = state.version().supports(Feature::StopProof);
+    let text = format!(
+        "{}{} cannot leave {} by itself if that node dies: turn the watchdog on, give the node a power agent, or set \
+         {LEFTOVER}=harmless on resources of which a second copy does no harm",
+        if has_effect { "" } else { "at the next functional level, " },
+        some_of(&groups, " and "),
+        some_of(&nodes, " or "),
+    );
+    let check = if has_effect { FENCING_CHECK } else { COMPATIBILITY_CHECK };
+    (!nodes.is_empty()).then(|| finding(Warning, "", check, text, "quorate cluster watchdog --help"))
+}
+
+fn some_of(names: &[&str], conjunction: &str) -> String {
+    const NAMED_MAX: usize = 10;
+    match names {
+        [first @ .., last] if (2..=NAMED_MAX).contains(&names.len()) => {
+            format!("{}{conjunction}{last}", first.join(", "))
+        }
+        [] | [_] => names.concat(),
+        _ => format!("{}{conjunction}{} more", names[..NAMED_MAX].join(", "), names.len() - NAMED_MAX),
+    }
+}
+
+fn of_host(state: &State, node: &NodeConfig, host: &HostInfo) -> Vec<Finding> {
     let mut found = Vec::new();
     if node.versions.is_some_and(|service| host.version.level < service.highest.level) {
         let text = "the resource host is older than the service, and lacks its fixes; drain the node, run \
@@ -54,6 +91,11 @@ fn of_host(node: &NodeConfig, host: &HostInfo) -> Vec<Finding> {
         found.push(finding(Warning, &node.name, RESOURCE_HOST_CHECK, text, &drain));
     }
     found.extend(match &host.watchdog {
+        WatchdogStatus::Armed(_) if state.config().cluster.watchdog_timeout_s > 0 && !state.is_fenced(node.id) => {
+            let text = "the watchdog ends no wait, because a hypervisor can pause it with this virtual machine; use a \
+                        power agent, or declare that no node is ever paused";
+            Some(finding(Error, &node.name, CHECK, text, &format!("quorate cluster set {NEVER_PAUSED_PROPERTY}=1")))
+        }
         WatchdogStatus::Armed(times) => {
             let text = format!("the watchdog is armed with a timeout of {} s", times.timeout_s);
             Some(finding(Passed, &node.name, CHECK, text, ""))
@@ -64,19 +106,4 @@ fn of_host(node: &NodeConfig, host: &HostInfo) -> Vec<Finding> {
         _ => None,
     });
     found
-}
-
-/// Looks for the traces that x86, Xen, POWER, IBM Z and ARM guests have. A file that is missing is no such trace.
-fn is_virtual_machine() -> bool {
-    const TRACES: [(&str, &[&str]); 6] = [
-        ("/proc/cpuinfo", &[" hypervisor", "emulated by qemu"]),
-        ("/sys/hypervisor/type", &["xen"]),
-        ("/proc/sysinfo", &["VM00 Control Program"]),
-        ("/proc/device-tree/compatible", &["dummy-virt"]),
-        ("/sys/class/dmi/id/sys_vendor", &["QEMU", "VMware", "Parallels"]),
-        ("/sys/class/dmi/id/product_name", &["Virtual", "KVM", "OpenStack", "Google Compute Engine"]),
-    ];
-    TRACES.iter().any(|(path, words)| {
-        matches!(os::file::read_text_if_present(path), Ok(Some(text)) if words.iter().any(|word| text.contains(word)))
-    })
 }

@@ -176,6 +176,12 @@ pub(in crate::property) const CLUSTER: &[Property] = &[
     dword("MixedMode", 0, SWITCH, "nodes of different versions are present").read_only(),
     dword("NetftIPSecEnabled", 1, SWITCH, "no effect; in WSFC: encrypt traffic between nodes with IPsec"),
     dword(
+        "NodesAreNeverPaused",
+        0,
+        Within(0, 1),
+        "1 if no hypervisor ever pauses a node, so that the watchdog of a virtual machine counts as fencing",
+    ),
+    dword(
         "PlacementOptions",
         0,
         Within(0, 0x3FF),

@@ -99,11 +99,11 @@ pub(crate) enum ClusterCommand {
     /// Turn watchdog fencing on or off for all nodes
     ///
     /// A node that loses its lease and cannot stop its resources in time is reset by its watchdog. The others wait for
-    /// that, and then take over DRBD, Filesystem and other exclusive resources without a power agent. Each node uses
+    /// that, and then take over scripts, agents, oneshot units and DRBD without a power agent. Each node uses
     /// /dev/watchdog, or the device that QUORATE_WATCHDOG names for its service.
     ///
-    /// A hypervisor that pauses a virtual machine also pauses its watchdog. Where that can happen, leave this off and
-    /// use `quorate node power-agent`, or two nodes may write to one disk.
+    /// A hypervisor that pauses a virtual machine also pauses its watchdog, so that one ends no wait. Use `quorate node
+    /// power-agent` there, or set the cluster's NodesAreNeverPaused to 1.
     Watchdog {
         #[arg(value_enum)]
         mode: MaintenanceMode,

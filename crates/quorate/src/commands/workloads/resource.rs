@@ -15,13 +15,11 @@ use crate::view::UsageView;
 use crate::view::{LogLineView, ResourceDetailView, ResourceView};
 use crate::wait::{self, ResourceGoal};
 use client::{ControlResourceRequest, ObjectKind};
-use client::{Object, PropertyScope, Reply, Transaction};
+use client::{Object, Reply, Transaction};
 use model::Win32Code;
 use model::flags::{OfflineResourceFlags, OnlineResourceFlags};
-use model::{Refusal, ResourceState, fold, shell_word};
-use resource_schema::LEFTOVER;
+use model::{Refusal, ResourceState, shell_word};
 use resource_schema::control_codes::{GET_USAGE, SEND_SIGNAL};
-use resource_schema::ocf::AgentName;
 use schemars::JsonSchema;
 use serde::Serialize;
 
@@ -37,7 +35,7 @@ pub(crate) async fn run(session: &Session<'_>, command: Arguments) -> Result<Out
         Arguments::Show { resource } => show(session, &resource).await,
         Arguments::Create { name, group, type_name, separate_monitor, properties } => {
             let id = create(session, &group, &name, &type_name, separate_monitor, properties).await?;
-            warn_if_agent_unclassified(session, &name, &type_name).await?;
+            session.warn_without_fencing(vec![group]).await;
             show(session, &id).await
         }
         Arguments::Delete { resources } => session.for_each(ObjectKind::Resource, &resources, delete).await,
@@ -212,24 +210,6 @@ async fn confirm_stopped(session: &Session<'_>, resource: &str) -> Result<Outcom
     }
     let confirm = async { session.client.confirm_resource_stopped(resource).await.map(|()| Reply::Pending) };
     run_operation(session, resource, confirm, ResourceGoal::Stopped).await
-}
-
-async fn warn_if_agent_unclassified(session: &Session<'_>, resource: &str, type_name: &str) -> Result<(), Failure> {
-    if !AgentName::parse(type_name).is_ok_and(|agent| !agent.is_classified()) {
-        return Ok(());
-    }
-    for object in [Object::Resource(resource), Object::ResourceType(type_name)] {
-        let properties = session.client.properties(object, PropertyScope::Private).await?;
-        if properties.iter().any(|property| fold::equals(&property.name, LEFTOVER)) {
-            return Ok(());
-        }
-    }
-    let next = format!("quorate resource set {} {LEFTOVER}=exclusive", shell_word(resource));
-    session.output.warn(&format!(
-        "The cluster does not know what {type_name} leaves behind on a lost node. Set {LEFTOVER} to none or service \
-         or, if it holds a disk or an address, run: {next}"
-    ));
-    Ok(())
 }
 
 fn online_flags(options: &OnlineOptions) -> OnlineResourceFlags {

@@ -52,6 +52,7 @@ async fn create(session: &Session<'_>, kind: &RoleKind) -> Result<Outcome, Failu
     }
     let outcome =
         if kind.role().offline { group::show(session, &created.group).await } else { start(session, &created).await }?;
+    session.warn_without_fencing(created.groups.clone()).await;
     Ok(password.into_iter().fold(outcome, |outcome, password| outcome.with_member("superuser_password", password)))
 }
 

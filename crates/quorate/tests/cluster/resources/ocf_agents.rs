@@ -143,20 +143,24 @@ fn manually_restarted_service_is_replaced() {
 }
 
 #[test]
-fn unknown_agent_warns_until_leftover_is_declared() {
+fn agent_needs_fencing_until_it_is_declared_to_leave_nothing() {
+    const WARNING: &str = "G cannot leave n1 or n2 by itself";
     let fixture = AgentFixture::new();
-    let dev = fixture.cluster("1");
+    let dev = fixture.cluster("2");
     let created = create(&dev, "ocf:mine:keeper", &[&folder_parameter(&fixture.state_dir())]);
-    assert!(stderr(&created).contains("Leftover=exclusive"), "{}", stderr(&created));
-    let has_warning = || stdout(&dev.run(&["validate"])).contains("what ocf:mine:keeper leaves");
+    assert!(stderr(&created).contains(WARNING), "{}", stderr(&created));
+    let has_warning = || stdout(&dev.run(&["validate"])).contains(WARNING);
     assert!(has_warning());
-    assert_refused(&dev.run(&["resource", "set", "kept", "Leftover=exlusive"]), "none, service or exclusive");
+    assert_refused(&dev.run(&["resource", "set", "kept", "Leftover=exlusive"]), "none, harmless, service or exclusive");
     dev.json(&["resource-type", "set", "ocf:mine:keeper", "--private", "Leftover=none"]);
     assert!(!has_warning());
     let second = dev.run(&["resource", "create", "second", "--group", "G", "--type", "ocf:mine:keeper"]);
     assert_eq!(stderr(&second), "");
     dev.json(&["resource", "create", "script", "--group", "G", "--type", "Generic Script"]);
-    assert_refused(&dev.run(&["resource", "set", "script", "Leftover=exlusive"]), "none, service or exclusive");
+    assert_refused(
+        &dev.run(&["resource", "set", "script", "Leftover=exlusive"]),
+        "none, harmless, service or exclusive",
+    );
 }
 
 #[test]

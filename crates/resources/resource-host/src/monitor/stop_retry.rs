@@ -102,6 +102,6 @@ impl Monitor {
             Win32Code::ERROR_CLUSTER_RESOURCE_CONFIGURATION_ERROR | Win32Code::ERROR_FILE_NOT_FOUND => true,
             _ => !self.stop_retry.was_online.get(),
         };
-        are_at_fault && self.context.start.leftover() == Leftover::Service
+        are_at_fault && matches!(self.context.start.leftover(), Leftover::Harmless | Leftover::Service)
     }
 }

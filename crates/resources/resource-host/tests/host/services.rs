@@ -215,6 +215,28 @@ async fn oneshot_unit_is_undone_however_its_resource_ends() {
 }
 
 #[tokio::test(flavor = "current_thread")]
+async fn oneshot_unit_starts_only_once_the_cluster_has_recorded_its_type() {
+    let node = Node::new();
+    let Some(systemd) = systemd_without_services() else { return };
+    let effect = node.file("route");
+    systemd.define("web.service", &format!("touch {}\nType=oneshot\nExecStop=false", effect.display()));
+    let mut host = Host::start_with_systemd(&node, &systemd.address).await;
+    host.lease_ms(3_600_000);
+    let attempt = |number, recorded| {
+        start(1, number, "Generic Service", &[("ServiceName", text("web")), ("UnitType", text(recorded))])
+    };
+    host.send_start(attempt(1, "")).await;
+    host.receive_until(|host| !host.described.is_empty()).await;
+    assert_eq!(host.described[0].properties[0].name, "UnitType");
+    host.send_terminate(1, 1).await;
+    assert_eq!(status(&host.outcome(1).await), "gone");
+    assert!(!effect.exists());
+    host.bring_online(attempt(2, "oneshot")).await;
+    host.send_stop(1, 2).await;
+    assert_eq!(status(&host.report(1).await), "failed");
+}
+
+#[tokio::test(flavor = "current_thread")]
 async fn exclusive_oneshot_unit_is_not_offline_after_a_failed_stop() {
     let node = Node::new();
     let Some(systemd) = systemd_without_services() else { return };

@@ -237,6 +237,12 @@ impl Context {
         self.reporter.update_status(status);
     }
 
+    /// Stores read-only private properties, and leaves the status as it is.
+    pub fn record_properties(&self, properties: Vec<(&'static str, model::Value)>) {
+        let code = model::Win32Code(resource_schema::storage_in_use::KEEP_STATUS);
+        self.reporter.update_status(&StatusUpdate { text: String::new(), code, properties });
+    }
+
     /// Locks or unlocks the resource. Requests do not operate on a locked resource.
     pub fn lock(&self, locked: bool) {
         self.reporter.lock(locked);

@@ -4,9 +4,9 @@
 use crate::config_error::ConfigError;
 use crate::context::system_service::{RunningService, ServiceSpec};
 use crate::{Call, Context, Failure, ResourceType};
-use model::Win32Code;
-use resource_schema::Leftover;
-use resource_schema::types::generic_service::{SERVICE_NAME, check_service_name};
+use model::{Value, Win32Code};
+use resource_schema::types::generic_service::{ONESHOT, SERVICE_NAME, UNIT_TYPE, check_service_name};
+use resource_schema::{LEFTOVER, Leftover};
 
 pub(super) fn create() -> Box<dyn ResourceType> {
     Box::<GenericService>::default()
@@ -39,12 +39,12 @@ impl GenericService {
             None if self.needs_stop.is_none() => context.services().stop_leftover(name).await?,
             None => {}
         }
-        let is_exclusive = context.start.leftover() == Leftover::Exclusive;
-        if self.needs_stop == Some(false) || self.running.is_none() && !is_exclusive {
+        let needs_proof = matches!(context.start.leftover(), Leftover::Service | Leftover::Exclusive);
+        if self.needs_stop == Some(false) || self.running.is_none() && !needs_proof {
             return Ok(());
         }
         match context.services().confirm_cleanup(name).await {
-            Err(failure) if !is_exclusive => context.report_forced_stop(&failure.message),
+            Err(failure) if !needs_proof => context.report_forced_stop(&failure.message),
             result => result?,
         }
         Ok(())
@@ -58,13 +58,29 @@ impl GenericService {
     }
 }
 
+/// Keeps an attempt from starting a oneshot unit of which the cluster believes that it leaves nothing. Once the cluster
+/// has the record, it ends this attempt and starts another (policies 22.17).
+async fn record_unit_type(context: &Context, is_oneshot: bool) {
+    let found = if is_oneshot { ONESHOT } else { "" };
+    // The previous functional level lacks the property.
+    if context.start.property(UNIT_TYPE).is_none() || context.start.text(UNIT_TYPE) == found {
+        return;
+    }
+    context.record_properties(vec![(UNIT_TYPE, Value::Sz(found.into()))]);
+    if is_oneshot && context.start.text(LEFTOVER).trim().is_empty() {
+        std::future::pending().await
+    }
+}
+
 impl ResourceType for GenericService {
     fn open<'a>(&'a mut self, context: &'a Context) -> Call<'a, Result<(), Failure>> {
         Box::pin(async {
             let name = context.start.text(SERVICE_NAME);
             self.needs_stop = Some(false);
             check_service_name(name).map_err(ConfigError::Name)?;
-            self.needs_stop = Some(context.services().inspect(name).await? || context.start.may_outlive_host());
+            let is_oneshot = context.services().inspect(name).await?;
+            record_unit_type(context, is_oneshot).await;
+            self.needs_stop = Some(is_oneshot || context.start.may_outlive_host());
             Ok(())
         })
     }

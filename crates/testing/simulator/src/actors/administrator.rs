@@ -8,6 +8,7 @@ use cluster_state::command::{
     ClusterCommand, Command, GroupCommand, NodeCommand, PropertyChange, PropertyScope, RegistryCommand, ResourceCommand,
 };
 use model::{GroupId, ResourceId, Value};
+use resource_schema::LEFTOVER;
 use std::collections::VecDeque;
 
 /// Shortest lease that the administrator configures: SameSubnetDelay 100 ms, SameSubnetThreshold 3.
@@ -249,11 +250,12 @@ impl World {
     /// Returns the commands that create a resource, with default policies or with timeouts that expire within a run.
     fn new_resource(&mut self, group: &str, name: &str) -> VecDeque<Command> {
         let id = ResourceId(self.random.guid());
+        let is_script = self.profile.scripts && self.random.chance(40);
         let create = ResourceCommand::Create {
             id,
             group: group.into(),
             name: name.into(),
-            type_name: if self.profile.scripts && self.random.chance(40) { SCRIPT } else { GENERIC }.into(),
+            type_name: if is_script { SCRIPT } else { GENERIC }.into(),
             separate_monitor: false,
         };
         if self.profile.default_policies {
@@ -273,7 +275,11 @@ impl World {
         }
         let scope = PropertyScope::Common;
         let set = ResourceCommand::SetProperties { resource: name.into(), scope, changes };
-        VecDeque::from([Command::Resource(create), Command::Resource(set)])
+        let harmless = (is_script && self.random.chance(40)).then(|| {
+            let changes = vec![PropertyChange { name: LEFTOVER.into(), value: Some(Value::Sz("harmless".into())) }];
+            ResourceCommand::SetProperties { resource: name.into(), scope: PropertyScope::Private, changes }
+        });
+        [create, set].into_iter().chain(harmless).map(Command::Resource).collect()
     }
 }
 

@@ -1,5 +1,5 @@
-//! A service that only `terminate` can stop runs on one node at most (leases 34, 37). The exception is a node without a
-//! watchdog that could not be asked when the wait for it ended (leases 20).
+//! A service that only `terminate` can stop runs on one node at most (leases 34, 37). The exception is one that is
+//! declared harmless, on a node that could not be asked when the wait for it ended (leases 20).
 
 use super::{Invariant, InvariantError, name_of};
 use crate::fact::{Fact, Scene};
@@ -7,6 +7,7 @@ use crate::machine::clock::MS;
 use crate::network::Channel;
 use cluster_state::runtime::LeftoverCause;
 use model::{NodeId, ResourceId};
+use resource_schema::Leftover;
 use std::collections::{BTreeMap, BTreeSet};
 
 /// Time for several heartbeats of a node that has come back.
@@ -43,7 +44,9 @@ impl Invariant for OneService {
                     let wait = before.group_runtime(group).and_then(|group| group.leftover_wait);
                     let was_silent = self.unreachable_at.get(&node).is_some_and(|at| scene.now < at + CONTACT_TIME);
                     if was_silent && wait.is_some_and(|wait| wait.cause == LeftoverCause::Terminate) {
-                        self.excused.extend(before.config().groups[&group].resources.iter().map(|id| (node, *id)));
+                        let resources = before.config().groups[&group].resources.iter().copied();
+                        let harmless = resources.filter(|id| before.leftover(*id) == Leftover::Harmless);
+                        self.excused.extend(harmless.map(|id| (node, id)));
                     }
                 }
             }

@@ -342,6 +342,11 @@ fn start_beside_a_reachable_node_that_is_still_stopping_is_caught() {
 }
 
 #[test]
+fn timer_that_replaces_a_confirmed_stop_is_caught() {
+    assert_caught_within(simulator::run::CHAOS_MS, Canary::TrustTimer);
+}
+
+#[test]
 fn feeding_while_terminate_fails_is_caught() {
     assert_caught_within(2 * simulator::run::CHAOS_MS, Canary::FeedWhileTerminateFails);
 }

@@ -55,8 +55,8 @@ fn check_stop_proof(known: &BuiltInType) {
             }
             Proof::Processes | Proof::ControlGroup | Proof::Gate => &[Leftover::Nothing],
             Proof::Reservation => &[Leftover::Nothing, Leftover::Fenced],
-            Proof::TerminateOrTimer => &[Leftover::Service],
-            Proof::TerminateOrOff => &[Leftover::Exclusive],
+            Proof::TerminateOrTimer => &[Leftover::Harmless],
+            Proof::TerminateOrOff => &[Leftover::Service, Leftover::Exclusive],
         };
         assert!(fitting.contains(&leftover(known, case.example)), "{name}: the cluster does not wait for {case:?}");
         assert!(case.example.iter().all(|(property, _)| has(known, property)), "{name}: {case:?}");
@@ -194,8 +194,8 @@ fn stop_row(known: &BuiltInType, case: &StopCase) -> (String, String) {
     };
     let wait = match leftover(known, case.example) {
         Leftover::Nothing | Leftover::Fenced => "none".into(),
-        Leftover::Service => format!("TerminateTimeout ({} s)", model::release::TERMINATE_TIMEOUT_MS / 1000),
-        Leftover::Exclusive => "until the node is back or off".into(),
+        Leftover::Harmless => format!("TerminateTimeout ({} s)", model::release::TERMINATE_TIMEOUT_MS / 1000),
+        Leftover::Service | Leftover::Exclusive => "until the node is back or off".into(),
     };
     let label = if settings.is_empty() { label(known) } else { format!("{} with {settings}", label(known)) };
     (label, format!("{} | {proof} | {wait}", case.remains))

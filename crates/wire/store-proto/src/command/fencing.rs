@@ -9,11 +9,19 @@ use proto::watchdog::{status_from_wire, status_to_wire};
 use std::collections::BTreeSet;
 
 pub(crate) fn host_to_wire(host: &HostInfo) -> wire::HostInfo {
-    wire::HostInfo { version: host.version.as_dword(), watchdog: Some(status_to_wire(&host.watchdog)) }
+    wire::HostInfo {
+        version: host.version.as_dword(),
+        watchdog: Some(status_to_wire(&host.watchdog)),
+        can_be_paused: host.can_be_paused,
+    }
 }
 
 pub(crate) fn host_from_wire(host: wire::HostInfo) -> HostInfo {
-    HostInfo { version: Version::from_dword(host.version), watchdog: status_from_wire(host.watchdog) }
+    HostInfo {
+        version: Version::from_dword(host.version),
+        watchdog: status_from_wire(host.watchdog),
+        can_be_paused: host.can_be_paused,
+    }
 }
 
 pub(super) fn host_report_to_wire(HostReport { node, incarnation, number, host }: &HostReport) -> wire::HostReport {

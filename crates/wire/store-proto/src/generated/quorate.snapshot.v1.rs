@@ -352,6 +352,12 @@ pub struct Remains {
     /// The node responded at the end of the wait.
     #[prost(bool, tag = "1001")]
     pub unconfirmed: bool,
+    /// The node fell silent while it ran something that only `terminate` stops.
+    #[prost(bool, tag = "1070")]
+    pub silent: bool,
+    /// The group left the node in maintenance mode.
+    #[prost(bool, tag = "1071")]
+    pub maintenance: bool,
 }
 /// The latest change of a group's owner, in cluster time and in wall-clock time.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, ::prost::Message)]

@@ -99,6 +99,8 @@ fn leftover_wait_to_wire(LeftoverWait { node, until, cause }: LeftoverWait) -> w
         mounted: cause == LeftoverCause::Exclusive,
         awaits_reset: cause == LeftoverCause::Reset,
         unconfirmed: cause == LeftoverCause::Unconfirmed,
+        silent: cause == LeftoverCause::Silent,
+        maintenance: cause == LeftoverCause::Maintenance,
     }
 }
 
@@ -107,6 +109,8 @@ fn leftover_wait_from_wire(wait: wire::Remains) -> LeftoverWait {
         wire::Remains { mounted: true, .. } => LeftoverCause::Exclusive,
         wire::Remains { awaits_reset: true, .. } => LeftoverCause::Reset,
         wire::Remains { unconfirmed: true, .. } => LeftoverCause::Unconfirmed,
+        wire::Remains { silent: true, .. } => LeftoverCause::Silent,
+        wire::Remains { maintenance: true, .. } => LeftoverCause::Maintenance,
         _ => LeftoverCause::Terminate,
     };
     LeftoverWait { node: NodeId(wait.node), until: wait.until_ms.map(ClusterTime), cause }

@@ -134,6 +134,7 @@ fn add_nodes(runtime: &mut Runtime) {
         generation: 2,
         survived_pauses: 5,
         host: Some(cluster_state::command::HostInfo {
+            can_be_paused: true,
             version: model::level::SUPPORTED_VERSIONS.lowest,
             watchdog: model::watchdog::WatchdogStatus::Armed(model::watchdog::WatchdogTimes::new(5, 10_000)),
         }),

@@ -95,6 +95,9 @@ impl Apply<'_> {
         self.record_phase(2, "ValidatingUpgrade", message!(AllNodesCanRunLevel { nodes, version }));
         self.announce_upgrade(upgrade_flag::NODE_PREPARE);
         self.record_phase(3, "UpgradingComponents", message!(EveryNodeDecidesByLevel { version }));
+        if version.supports(Feature::StopProof) {
+            self.set_aside_application_data(version.level);
+        }
         self.write_version(version, true);
         self.write(super::form::write_security_level);
         self.add_level(version.level);

@@ -28,6 +28,7 @@ impl Apply<'_> {
             return Err(Refused::new(Win32Code::ERROR_DIR_NOT_EMPTY, message).next(group_command("show", group)));
         }
         self.state.check_not_moving(id)?;
+        self.state.check_no_binding_wait(id)?;
         config.resources.iter().try_for_each(|resource| self.state.check_nodes_up_for_delete(*resource))?;
         if self.state.all_resources_stopped(id) {
             self.delete_stopped_group(id);
@@ -44,7 +45,7 @@ impl Apply<'_> {
     /// Completes the pending deletions of groups whose resources have all stopped.
     pub(crate) fn finish_deletions(&mut self) {
         for group in self.state.config.deleting.clone() {
-            if self.state.all_resources_stopped(group) {
+            if self.state.all_resources_stopped(group) && self.state.binding_wait(group).is_none() {
                 self.delete_stopped_group(group);
             }
         }

@@ -54,6 +54,7 @@ impl Apply<'_> {
         let id = self.available_group(group)?;
         name::check_group_name(new_name)?;
         self.state.check_can_be_renamed(id)?;
+        self.state.check_no_binding_wait(id)?;
         self.state.check_group_name_free(new_name, id, Win32Code::ERROR_ALREADY_EXISTS)?;
         let old = self.state.config.group(id).name.clone();
         self.rename(&Object::Group(id), &old, new_name)

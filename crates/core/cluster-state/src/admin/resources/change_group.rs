@@ -6,7 +6,6 @@ use crate::apply::Apply;
 use crate::next_command::resource_command;
 use crate::notifications::{group_flag, resource_flag, text_buffer};
 use crate::outcome::Reply;
-use crate::policy::groups::waiting::WaitReason;
 use crate::state::State;
 use api::keys::{self, Object};
 use model::{GroupId, Refused, ResourceId, Win32Code, message};
@@ -84,19 +83,16 @@ impl State {
     /// Fails with ERROR_INVALID_STATE (5023) while the group waits for leftovers of an earlier run: the resource would
     /// start in its new group regardless.
     fn check_no_leftovers(&self, group: GroupId) -> Result<(), Refused> {
-        let Some(leftovers) = self.runtime.groups.get(&group).and_then(|runtime| runtime.leftover_wait) else {
-            return Ok(());
-        };
-        let why = self.describe_wait(&WaitReason::Leftovers(leftovers));
-        let message = message!(GroupWaits { group: self.config.group(group).name, why });
-        let next = self.object_command("show", &Object::Group(group));
-        Err(Refused::new(Win32Code::ERROR_INVALID_STATE, message).next(next))
+        let wait = self.runtime.groups.get(&group).and_then(|runtime| runtime.leftover_wait);
+        wait.map_or(Ok(()), |wait| Err(self.refusal_during(group, wait)))
     }
 
     fn check_change_group(&self, tree: &[ResourceId], from: GroupId, to: GroupId) -> Result<(), Refused> {
         self.check_not_moving(from)?;
         self.check_not_moving(to)?;
         self.check_no_leftovers(from)?;
+        // A group has one wait, which the loss of the newcomer's node would replace.
+        self.check_no_binding_wait(to)?;
         self.check_group_not_locked(from)?;
         self.check_group_not_locked(to)?;
         let owner_of = |group| self.runtime.groups.get(&group).map(|runtime| runtime.owner);

@@ -106,6 +106,7 @@ impl Apply<'_> {
         let id = self.available_resource(resource)?;
         name::check_resource_name(new_name)?;
         self.state.check_resource_name_free(new_name, id, Win32Code::ERROR_ALREADY_EXISTS)?;
+        self.state.check_no_binding_wait(self.state.config.resource(id).group)?;
         let old = self.state.config.resource(id).name.clone();
         self.rename(&Object::Resource(id), &old, new_name)
     }
@@ -131,6 +132,7 @@ impl State {
                 Refused::new(Win32Code::ERROR_INVALID_STATE, message).next(resource_command("show", &config.name))
             );
         }
+        self.check_no_binding_wait(config.group)?;
         self.check_nodes_up_for_delete(id)
     }
 

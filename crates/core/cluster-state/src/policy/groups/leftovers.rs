@@ -1,25 +1,28 @@
 //! Delays the start of a failed-over group while it may have leftovers on its previous node.
 //!
 //! Services that a resource started indirectly, as with `systemctl start`, outlive the incarnation, and only the
-//! resource's own `terminate` stops them (leases 20). The group therefore waits on its new owner until the time allowed
-//! for `terminate` has passed, or the leftovers are known to be gone.
+//! resource's own `terminate` stops them (leases 20). The group therefore waits on its new owner until the leftovers
+//! are known to be gone. A timer ends that wait only where the administrator has declared a second copy harmless.
 //!
-//! A file system that may still be mounted is waited for indefinitely: the kernel flushes its cache after all processes
-//! are gone, and two nodes that write to one disk corrupt it. If the disk supports reservations, the next owner fences
-//! the old node off and no group waits (leases 25). If the node has a watchdog, both waits end with its reset (leases 37).
+//! If a disk supports reservations, the next owner fences the old node off and no group waits (leases 25). If the node
+//! has a watchdog, the wait ends with its reset (leases 37). [`super::hand_started`] has the wait of maintenance mode.
 
 use crate::apply::Apply;
 use crate::injected_faults::injected;
 use crate::next_command::node_command;
 use crate::outcome::{Level, Reply};
 use crate::policy::events::{describe_power_off, duration, name_of_group, name_of_node};
+use crate::policy::groups::waiting::WaitReason;
 use crate::policy::nodes::lifecycle::no_such_node;
-use crate::runtime::{LeftoverCause, LeftoverWait};
+use crate::runtime::{GroupRuntime, LeftoverCause, LeftoverWait};
 use crate::state::State;
+use api::keys::Object;
 use model::Message;
+use model::level::Feature;
 use model::release::TERMINATE_TIMEOUT;
 use model::{Epoch, GroupId, Incarnation, NOT_RELEASED, NodeId, Refused, ResourceId, Win32Code, message};
 use resource_schema::ocf::AgentName;
+use resource_schema::types::generic_service::UNIT_TYPE;
 use resource_schema::{Leftover, ResourceSettings};
 
 impl Apply<'_> {
@@ -35,6 +38,11 @@ impl Apply<'_> {
             }
             (Some(limit), _) => ("policies 22.1", message!(GroupWaitsForTerminate { group, limit, node })),
             (None, LeftoverCause::Exclusive) => ("policies 22.7", message!(GroupWaitsForMount { group, node, next })),
+            (None, LeftoverCause::Silent) => ("policies 22.1", message!(GroupWaitsForProof { group, node, next })),
+            (None, LeftoverCause::Maintenance) => {
+                let next = self.state.end_of_maintenance(id);
+                ("policies 22.16", message!(GroupWaitsForMaintenance { group, node, next }))
+            }
             (None, LeftoverCause::Unconfirmed) => {
                 ("policies 22.10", message!(GroupWaitsForConfirmation { group, node, next }))
             }
@@ -54,11 +62,17 @@ impl Apply<'_> {
         }
     }
 
-    /// Ends all waits for leftovers on the node. A join implies this, because the resource host first cleans up after
-    /// earlier incarnations (leases 21).
+    /// Ends the waits for what the node's hosts have started. A join implies this, because the resource host first cleans
+    /// up after earlier incarnations (leases 21).
     pub(crate) fn clear_leftovers_on(&mut self, node: NodeId, why: Message) {
         self.forget_unterminated(node);
         self.clear_leftovers(self.state.groups_with_leftovers_on(node), why);
+    }
+
+    /// Ends all waits for a machine that is off.
+    pub(crate) fn clear_all_waits_for(&mut self, node: NodeId, why: Message) {
+        self.forget_unterminated(node);
+        self.clear_leftovers(self.state.groups_waiting_for(node, |_| true), why);
     }
 
     pub(super) fn clear_leftovers(&mut self, groups: Vec<GroupId>, why: Message) {
@@ -97,7 +111,7 @@ impl Apply<'_> {
             return Err(Refused::new(Win32Code::ERROR_CLUSTER_NODE_UP, message).next(node_command("show", &name)));
         }
         self.forget_removed(node, &describe_power_off(&name));
-        self.clear_leftovers_on(node, message!(AdministratorSaysOff { node: name }));
+        self.clear_all_waits_for(node, message!(AdministratorSaysOff { node: name }));
         Ok(Reply::Done)
     }
 }
@@ -110,15 +124,19 @@ impl State {
         group: GroupId,
         released: Option<&[(GroupId, Epoch)]>,
     ) -> Option<LeftoverWait> {
+        if let Some(wait) = self.maintenance_wait(group, released.is_none()) {
+            return Some(wait);
+        }
         let wait = self.wait_without_watchdog(group, released)?;
+        if self.supports(Feature::StopProof) && wait.is_timer() {
+            return Some(wait);
+        }
         // The host goes by the properties with which it has started a resource.
         let is_unwatched = |id| self.resource(id).awaited_terminate_ms == 0 && self.blocks_failover(id);
         if self.running_parts(group).any(is_unwatched) {
             return Some(wait);
         }
-        // A watchdog that only its node has configured prolongs a wait, but ends none: the administrator has not said
-        // that it can be trusted.
-        let is_trusted = self.config.cluster.watchdog_timeout_s > 0;
+        let is_trusted = self.trusts_watchdog(wait.node);
         let Some(watchdog) = self.armed_watchdog(wait.node).filter(|_| is_trusted || !wait.is_indefinite()) else {
             return Some(wait);
         };
@@ -137,18 +155,31 @@ impl State {
         let replica = self.promoted_replica_of(group);
         if let Some(groups) = released {
             let mut own = replica.iter().map(|id| self.config.resource(*id).group).chain([group]);
-            return own.any(|group| groups.contains(&(group, NOT_RELEASED))).then_some(LeftoverWait {
-                node,
-                until: None,
-                cause: LeftoverCause::Terminate,
-            });
+            if own.any(|group| groups.contains(&(group, NOT_RELEASED))) {
+                return Some(LeftoverWait { node, until: None, cause: LeftoverCause::Terminate });
+            }
+            // A host that is releasing does not learn that a resource has changed its group, so it may have named the wrong
+            // one. The next incarnation names the resources (leases 34).
+            let is_doubtful = self.supports(Feature::StopProof)
+                && groups.iter().any(|(_, epoch)| *epoch == NOT_RELEASED)
+                && self.running_parts(group).any(|id| self.blocks_failover(id));
+            return is_doubtful.then_some(LeftoverWait { node, until: None, cause: LeftoverCause::Unconfirmed });
         }
         if self.running_parts(group).any(|id| self.leftover(id) == Leftover::Exclusive) {
             return Some(LeftoverWait { node, until: None, cause: LeftoverCause::Exclusive });
         }
-        let waited_for = self.running_parts(group).filter(|id| self.leftover(*id) == Leftover::Service);
-        // Resources are terminated one after another (leases 20).
-        let limit_ms: u64 = waited_for.map(|id| u64::from(self.terminate_limit_ms(id))).sum();
+        let limits_ms = |leftover| {
+            let parts = self.running_parts(group).filter(move |id| self.leftover(*id) == leftover);
+            parts.map(|id| u64::from(self.terminate_limit_ms(id)))
+        };
+        let limit_ms = if self.supports(Feature::StopProof) && !injected!(self.injected_faults.trust_timer) {
+            if limits_ms(Leftover::Service).any(|limit_ms| limit_ms > 0) {
+                return Some(LeftoverWait { node, until: None, cause: LeftoverCause::Silent });
+            }
+            limits_ms(Leftover::Harmless).max().unwrap_or(0)
+        } else {
+            limits_ms(Leftover::Service).sum()
+        };
         (limit_ms > 0).then(|| LeftoverWait {
             node,
             until: Some(self.time.plus_ms(limit_ms)),
@@ -192,40 +223,80 @@ impl State {
         if self.leftover(resource) == Leftover::Fenced { 0 } else { self.terminate_limit_ms(resource) }
     }
 
+    /// Returns whether the group could leave a silent node only with fencing, at this program's functional level.
+    pub fn needs_fencing(&self, group: GroupId) -> bool {
+        let own = self.resources_of(group).iter().copied().chain(self.promoted_replica_of(group));
+        let needs_proof = |id| matches!(self.declared_leftover(id), Leftover::Service | Leftover::Exclusive);
+        self.config.is_ordinary(group) && own.filter(|id| needs_proof(*id)).any(|id| self.blocks_failover(id))
+    }
+
     pub fn leftover(&self, resource: ResourceId) -> Leftover {
+        match self.declared_leftover(resource) {
+            // Until the level is raised, the word is unknown, and so counts as the strictest one.
+            Leftover::Harmless if !self.supports(Feature::StopProof) => Leftover::Exclusive,
+            leftover => leftover,
+        }
+    }
+
+    fn declared_leftover(&self, resource: ResourceId) -> Leftover {
         let config = self.config.resource(resource);
         if !config.of_type.starts_elsewhere {
             return Leftover::Nothing;
         }
-        let property = |name: &str| self.explicit_private(resource, name);
+        let is_known = |name: &str| name != UNIT_TYPE || self.supports(Feature::StopProof);
+        let property = |name: &str| self.explicit_private(resource, name).filter(|_| is_known(name));
         let settings = ResourceSettings { type_name: &config.type_name, property: &property };
         self.config.old_logs.leftover(&settings).unwrap_or_else(|| settings.leftover())
     }
 
-    /// Returns whether any group must wait more than `ms` for leftovers on the node.
+    /// Returns whether any group must wait more than `ms` for what the node's hosts have started.
     pub fn waits_for_leftovers_on(&self, node: NodeId, ms: u64) -> bool {
-        let left =
-            self.runtime.groups.values().filter_map(|group| group.leftover_wait).filter(|left| left.node == node);
-        left.map(|left| left.until).any(|until| until.is_none_or(|until| until.since_ms(self.time) > ms))
+        let is_long = |wait: LeftoverWait| wait.until.is_none_or(|until| until.since_ms(self.time) > ms);
+        !self.groups_waiting_for(node, |wait| wait.cause != LeftoverCause::Maintenance && is_long(wait)).is_empty()
     }
 
+    /// Returns the groups whose wait a resource host of the node can end.
     pub(super) fn groups_with_leftovers_on(&self, node: NodeId) -> Vec<GroupId> {
-        let left =
-            self.runtime.groups.iter().filter(|(_, group)| group.leftover_wait.is_some_and(|left| left.node == node));
-        left.map(|(id, _)| *id).collect()
+        self.groups_waiting_for(node, |wait| wait.cause != LeftoverCause::Maintenance)
+    }
+
+    fn groups_waiting_for(&self, node: NodeId, is_wanted: impl Fn(LeftoverWait) -> bool) -> Vec<GroupId> {
+        let waits = |group: &GroupRuntime| group.leftover_wait.is_some_and(|wait| wait.node == node && is_wanted(wait));
+        self.runtime.groups.iter().filter(|(_, group)| waits(group)).map(|(id, _)| *id).collect()
+    }
+
+    /// Returns the wait that keeps the group and its resources from being deleted or renamed. Another object could take
+    /// their place, and would not wait (policies 22.15).
+    pub(crate) fn binding_wait(&self, group: GroupId) -> Option<LeftoverWait> {
+        let binds = self.supports(Feature::StopProof);
+        self.runtime.groups.get(&group)?.leftover_wait.filter(|wait| binds && !wait.is_timer())
+    }
+
+    /// Fails with ERROR_INVALID_STATE (5023) during such a wait.
+    pub(crate) fn check_no_binding_wait(&self, group: GroupId) -> Result<(), Refused> {
+        self.binding_wait(group).map_or(Ok(()), |wait| Err(self.refusal_during(group, wait)))
+    }
+
+    pub(crate) fn refusal_during(&self, group: GroupId, wait: LeftoverWait) -> Refused {
+        let why = self.describe_wait(&WaitReason::Leftovers(wait));
+        let message = message!(GroupWaits { group: self.config.group(group).name, why });
+        Refused::new(Win32Code::ERROR_INVALID_STATE, message).next(self.object_command("show", &Object::Group(group)))
     }
 
     /// Refuses an eviction with ERROR_INVALID_STATE (5023) while a group waits indefinitely: an evicted node could no
     /// longer be confirmed off.
     pub(crate) fn check_node_has_no_leftovers(&self, node: NodeId) -> Result<(), Refused> {
         let indefinite = |group: GroupId| self.group(group).leftover_wait.filter(|wait| wait.is_indefinite());
-        let groups = self.groups_with_leftovers_on(node);
+        let groups = self.groups_waiting_for(node, |_| true);
         let found = groups.into_iter().find_map(|group| Some((group, indefinite(group)?)));
         let Some((group, wait)) = found else { return Ok(()) };
         let (name, node) = (name_of_group(self, group), name_of_node(self, node));
-        let message = match wait.cause == LeftoverCause::Exclusive {
-            true => message!(MountMayBeLeftOnNode { node, group: name }),
-            false => message!(TerminateFailedOnNode { node, group: name }),
+        let message = match wait.cause {
+            LeftoverCause::Exclusive => message!(MountMayBeLeftOnNode { node, group: name }),
+            LeftoverCause::Silent | LeftoverCause::Maintenance => {
+                message!(ServiceMayBeLeftOnNode { node, group: name })
+            }
+            _ => message!(TerminateFailedOnNode { node, group: name }),
         };
         Err(Refused::new(Win32Code::ERROR_INVALID_STATE, message).next(node_command("confirm-off", &node)))
     }
@@ -234,5 +305,10 @@ impl State {
 impl LeftoverWait {
     fn is_indefinite(self) -> bool {
         self.until.is_none()
+    }
+
+    /// Returns whether it ends without proof.
+    fn is_timer(self) -> bool {
+        self.until.is_some() && self.cause == LeftoverCause::Terminate
     }
 }

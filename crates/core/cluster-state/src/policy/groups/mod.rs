@@ -5,6 +5,7 @@
 pub(crate) mod dependencies;
 pub(crate) mod failback;
 pub(crate) mod failover_phases;
+mod hand_started;
 mod hooks;
 pub(crate) mod leftovers;
 pub(crate) mod live_migration;

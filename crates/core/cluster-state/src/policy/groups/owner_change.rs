@@ -40,6 +40,7 @@ impl Apply<'_> {
             assert!(!running, "R0: group {group} changes its owner while {id:?} may be running");
         }
         let from = self.state.group(group).owner;
+        let hand_started = self.state.maintenance_wait(group, false).filter(|_| to != from);
         let moving = self.state.group(group).moving;
         let on_request = moving.is_some_and(|moving| moving.why.is_on_request() || moving.why.is_drain());
         let tolerated_weight = moving.map_or(0, |moving| self.state.weight_to_tolerate(group, to, moving.why));
@@ -83,6 +84,9 @@ impl Apply<'_> {
         self.time_owner_change(group);
         if let Some(reason) = reason {
             self.record_owner_change(group, from, to, reason);
+        }
+        if let Some(wait) = hand_started {
+            self.wait_for_leftovers(group, wait);
         }
     }
 

@@ -55,13 +55,16 @@ impl Apply<'_> {
         }
     }
 
-    /// Takes the time limit from waits that count on `terminate`. A wait for a reset does not.
+    /// Tells the groups that count on `terminate` that it has failed, and takes their time limit. A wait for a reset
+    /// keeps it.
     fn block_after_failed_terminate(&mut self, groups: Vec<GroupId>) {
         for group in groups {
-            if let Some(wait @ LeftoverWait { until: Some(_), cause: LeftoverCause::Terminate, .. }) =
-                self.state.group(group).leftover_wait
+            if let Some(
+                LeftoverWait { node, until: Some(_), cause: LeftoverCause::Terminate }
+                | LeftoverWait { node, cause: LeftoverCause::Silent, .. },
+            ) = self.state.group(group).leftover_wait
             {
-                self.wait_for_leftovers(group, LeftoverWait { until: None, ..wait });
+                self.wait_for_leftovers(group, LeftoverWait { node, until: None, cause: LeftoverCause::Terminate });
             }
         }
     }

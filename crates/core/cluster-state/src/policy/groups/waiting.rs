@@ -253,6 +253,8 @@ impl State {
                     (Some(until), LeftoverCause::Reset) => message!(ResetIsAwaited { node, time: left(until) }),
                     (Some(until), _) => message!(TerminateIsAtWork { node, time: left(until) }),
                     (None, LeftoverCause::Exclusive) => message!(MountMayBeThere { node, next }),
+                    (None, LeftoverCause::Silent) => message!(ServiceMayBeThere { node, next }),
+                    (None, LeftoverCause::Maintenance) => message!(HandStartedCopyMayBeThere { node }),
                     (None, LeftoverCause::Unconfirmed) => message!(StopIsUnconfirmed { node, next }),
                     (None, _) => message!(TerminateFailedThere { node, next }),
                 }

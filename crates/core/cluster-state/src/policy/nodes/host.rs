@@ -57,6 +57,19 @@ impl State {
         self.host_of(node)?.watchdog.armed()
     }
 
+    /// Returns whether the node's watchdog may end a wait that has no time limit. One that only its node has configured
+    /// may not: the administrator has not said that it can be trusted.
+    pub(crate) fn trusts_watchdog(&self, node: NodeId) -> bool {
+        let cluster = &self.config.cluster;
+        let keeps_running = |host: &HostInfo| !host.can_be_paused || cluster.nodes_are_never_paused;
+        cluster.watchdog_timeout_s > 0 && self.host_of(node).is_some_and(keeps_running)
+    }
+
+    /// Returns whether a watchdog or a power agent ends the waits for this node.
+    pub fn is_fenced(&self, node: NodeId) -> bool {
+        self.armed_watchdog(node).is_some() && self.trusts_watchdog(node) || self.power_agent_of(node).is_some()
+    }
+
     /// Returns the times with which the node should arm its watchdog: its slowest group has to be able to stop.
     pub fn desired_watchdog(&self, node: NodeId) -> WatchdogTimes {
         // Until its restart, a resource keeps the timeout with which it was started.

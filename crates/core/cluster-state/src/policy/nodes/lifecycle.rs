@@ -11,6 +11,7 @@ use crate::runtime::{GroupRuntime, NodeRuntime, RemovedIncarnation, StartKind};
 use crate::state::State;
 use bytes::Bytes;
 use imbl::Vector;
+use model::level::Feature;
 use model::{
     Epoch, GroupId, Incarnation, Message, NOT_RELEASED, NodeId, NodeState, Refused, ReleaseCause, Win32Code, message,
 };
@@ -245,10 +246,13 @@ impl Apply<'_> {
         if runtime.incarnation.is_some() {
             self.end_incarnation(node, end, None, Some(&[]));
             self.count_unclean_exit(node);
+            if !self.state.supports(Feature::StopProof) {
+                return Ok(Reply::Done);
+            }
         } else {
             self.forget_removed(node, &end);
-            self.clear_leftovers_on(node, message!(MachineIsOff { node: name_of_node(self.state, node) }));
         }
+        self.clear_all_waits_for(node, message!(MachineIsOff { node: name_of_node(self.state, node) }));
         Ok(Reply::Done)
     }
 

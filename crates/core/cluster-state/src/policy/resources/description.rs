@@ -6,9 +6,11 @@ use crate::command::Description;
 use crate::next_command::resource_command;
 use crate::outcome::{Level, Reply};
 use crate::policy::events::{name_of_node, name_of_resource};
+use crate::runtime::Hold;
 use crate::state::State;
 use model::release::STOP_FAILED;
 use model::{Incarnation, Message, NodeId, Refused, ResourceId, ResourceState, message};
+use resource_schema::Leftover;
 use resource_schema::storage_in_use::KEEP_STATUS;
 
 impl Apply<'_> {
@@ -24,7 +26,13 @@ impl Apply<'_> {
         }
         let id = description.resource;
         if description.code == KEEP_STATUS {
+            let leftover = self.state.leftover(id);
             self.write_read_only_properties(id, &description.properties);
+            // The host has found that the resource leaves something, and waits for an attempt that is started as such.
+            let is_starting = self.state.resource(id).state == ResourceState::OnlinePending;
+            if is_starting && leftover == Leftover::Nothing && self.state.leftover(id) != leftover {
+                self.change_resource(id, |resource| resource.hold = Some(Hold::Restarting));
+            }
             return Ok(Reply::Done);
         }
         self.describe_resource(node, description)

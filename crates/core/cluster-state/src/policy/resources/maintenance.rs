@@ -46,6 +46,7 @@ impl Apply<'_> {
         self.record_resource(Level::Information, id, rule, text, Vec::new());
         if !on {
             self.run_deferred_recovery(id);
+            self.end_maintenance_waits();
         }
         Ok(Reply::Done)
     }
@@ -56,6 +57,7 @@ impl Apply<'_> {
             self.change_resource(id, |_| {});
             self.run_deferred_recovery(id);
         }
+        self.end_maintenance_waits();
     }
 
     /// Runs the recovery that was deferred during maintenance mode, if any.

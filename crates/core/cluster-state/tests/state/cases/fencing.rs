@@ -13,12 +13,13 @@ pub(crate) fn watchdog(world: &World, node: NodeId, tokens: &mut Tokens) -> Resu
     let number = world.state.host_reports(node) + u64::from(!tokens.accept("late"));
     let version = world.state.version();
     let status = tokens.next("a status")?;
-    let watchdog = match status.parse() {
+    let can_be_paused = status.ends_with("-in-guest");
+    let watchdog = match status.trim_end_matches("-in-guest").parse() {
         Ok(seconds) => WatchdogStatus::Armed(WatchdogTimes::new(seconds, world.state.desired_watchdog(node).stop_ms)),
         Err(_) if status == "off" => WatchdogStatus::Off,
         Err(_) => WatchdogStatus::Failed(status),
     };
-    let host = HostInfo { version, watchdog };
+    let host = HostInfo { version, watchdog, can_be_paused };
     Ok(MemberCommand::Host(HostReport { node, incarnation, number, host }))
 }
 

@@ -87,7 +87,7 @@ impl Generator<'_> {
         let watchdog = self.pick([armed, WatchdogStatus::Off, WatchdogStatus::Failed("it is busy".into())]);
         let version = self.pick([SUPPORTED_VERSIONS.lowest, SUPPORTED_VERSIONS.highest]);
         let number = self.state.host_reports(node) + u64::from(self.chance(90));
-        HostReport { node, incarnation, number, host: HostInfo { version, watchdog } }
+        HostReport { node, incarnation, number, host: HostInfo { version, watchdog, can_be_paused: false } }
     }
 
     fn update_step_report(&mut self, node: NodeId, incarnation: Incarnation) -> UpdateStepReport {

@@ -14,7 +14,7 @@ use cluster_state::command::{
     ReportStatus, ResourceCommand,
 };
 use cluster_state::policy::groups::waiting::WaitReason;
-use cluster_state::runtime::{Hold, Recovery};
+use cluster_state::runtime::{Hold, LeftoverCause, Recovery};
 use model::{Attempt, GroupId, NodeId, ReleaseCause, ResourceId, ResourceState, Value};
 use proptest::prelude::*;
 use proptest::sample::Index;
@@ -442,7 +442,11 @@ fn check_converged(state: &State) {
         }
         let persistent = resource.persistent_online.unwrap_or(config.persistent_online);
         let wanted = runtime.requested_online.unwrap_or(persistent) && !group.standby;
-        let is_unfit = matches!(state.start_obstacle(resource.group), Some(WaitReason::Unhealthy(..)));
+        // Healing does not end maintenance mode.
+        let is_left_to_administrator = group.leftover_wait.is_some_and(|wait| wait.cause == LeftoverCause::Maintenance)
+            && config.resources.iter().any(|id| state.config().resources[id].in_maintenance);
+        let is_unfit =
+            is_left_to_administrator || matches!(state.start_obstacle(resource.group), Some(WaitReason::Unhealthy(..)));
         let free = wanted && runtime.hold.is_none() && runtime.recovery == Recovery::Free && !config.deleting;
         let provided = resource.dependencies.satisfied(|provider| {
             state.resource_runtime(*provider).is_some_and(|provider| provider.state == ResourceState::Online)

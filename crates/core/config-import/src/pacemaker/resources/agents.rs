@@ -151,7 +151,7 @@ fn ocf_agent<'a>(primitive: &Primitive<'a>, agent: &AgentName, context: &mut Con
     }
     let mut resource = Resource { type_name: Some(agent.to_string()), ..Resource::new(element) };
     if primitive.kind.is_template() {
-        if is_exclusive(primitive, agent) {
+        if default_leftover(primitive, agent) == Leftover::Exclusive {
             return Err(built_in::NO_COPIES.into());
         }
         if primitive.kind == Kind::Promotable && may_promote(primitive.agent, context) {
@@ -162,13 +162,17 @@ fn ocf_agent<'a>(primitive: &Primitive<'a>, agent: &AgentName, context: &mut Con
         let reason = "it may outlive its processes, so Leftover=exclusive makes a failover wait until the node is off";
         context.judge(element, (Approximated, reason));
     }
+    let is_waited_for = !primitive.kind.is_template() && !resource.properties.contains_key(LEFTOVER);
+    if !context.has_fencing && is_waited_for && default_leftover(primitive, agent) == Leftover::Service {
+        resource.properties.insert(LEFTOVER, text("harmless"));
+    }
     resource.parameters = parameters::for_agent(primitive, context);
     Ok(resource)
 }
 
-fn is_exclusive(primitive: &Primitive, agent: &AgentName) -> bool {
+fn default_leftover(primitive: &Primitive, agent: &AgentName) -> Leftover {
     let values: Vec<_> =
         primitive.parameters.iter().map(|(name, pair)| (name, Value::Sz(pair.value().into()))).collect();
     let property = |wanted: &str| values.iter().find(|(name, _)| *name == wanted && wanted != LEFTOVER).map(|it| &it.1);
-    ResourceSettings { type_name: &agent.to_string(), property: &property }.leftover() == Leftover::Exclusive
+    ResourceSettings { type_name: &agent.to_string(), property: &property }.leftover()
 }

@@ -20,7 +20,12 @@ const VALIDATION_TIMEOUT: Duration = Duration::from_secs(2);
 pub async fn answer(api: &ClientApi, query: AssessmentQuery, consistency: Consistency) -> Result<QueryReply, Refusal> {
     let (published, freshness) = read(api, consistency).await?;
     // The findings come after the state, so that they cover a node that has just returned.
-    let findings = if query.brief { Vec::new() } else { Box::pin(recent_findings(api)).await };
+    let findings = if query.brief {
+        let groups = query.groups.iter().filter_map(|group| published.state.resolve_group(group).ok());
+        Vec::from_iter(crate::validate::fencing::of_groups(&published.state, groups))
+    } else {
+        Box::pin(recent_findings(api)).await
+    };
     let api = api.clone();
     let build = move || {
         let assessment = assess(Observed { findings, ..observe(&api, &published, freshness, &query) });

@@ -118,7 +118,7 @@ fn fencing_command() -> impl Strategy<Value = MemberCommand> {
     let status = prop_oneof![Just(WatchdogStatus::Off), armed, text().prop_map(WatchdogStatus::Failed)];
     prop_oneof![
         (node_id(), incarnation(), any::<u64>(), status).prop_map(|(node, incarnation, number, watchdog)| {
-            let host = HostInfo { version: model::level::SUPPORTED_VERSIONS.lowest, watchdog };
+            let host = HostInfo { can_be_paused: true, version: model::level::SUPPORTED_VERSIONS.lowest, watchdog };
             MemberCommand::Host(HostReport { node, incarnation, number, host })
         }),
         (node_id(), any::<u64>(), proptest::collection::btree_set(resource_id(), 0..3)).prop_map(

@@ -1,0 +1,16 @@
+//! Whether this machine is the guest of a hypervisor.
+
+/// Looks for the traces that x86, Xen, POWER, IBM Z and ARM guests have. A file that is missing is no such trace.
+pub(crate) fn is_virtual_machine() -> bool {
+    const TRACES: [(&str, &[&str]); 6] = [
+        ("/proc/cpuinfo", &[" hypervisor", "emulated by qemu"]),
+        ("/sys/hypervisor/type", &["xen"]),
+        ("/proc/sysinfo", &["VM00 Control Program"]),
+        ("/proc/device-tree/compatible", &["dummy-virt"]),
+        ("/sys/class/dmi/id/sys_vendor", &["QEMU", "VMware", "Parallels"]),
+        ("/sys/class/dmi/id/product_name", &["Virtual", "KVM", "OpenStack", "Google Compute Engine"]),
+    ];
+    TRACES.iter().any(|(path, words)| {
+        matches!(os::file::read_text_if_present(path), Ok(Some(text)) if words.iter().any(|word| text.contains(word)))
+    })
+}
