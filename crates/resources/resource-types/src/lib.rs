@@ -19,6 +19,7 @@ mod mount_properties;
 pub mod ocf;
 pub mod placeholder;
 mod race;
+mod schedule;
 mod stopwatch;
 pub mod types;
 mod validation;

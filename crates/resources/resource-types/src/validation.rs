@@ -5,7 +5,7 @@ use crate::config_error::ConfigError;
 use crate::context::resource_limit::ResourceLimit;
 use crate::exec::command_line::split_command_line;
 use crate::exec::{health_check, process_settings};
-use crate::types::{container, generic_application, ip_address, physical_disk, postgresql, scheduled_task};
+use crate::types::{container, generic_application, ip_address, physical_disk, postgresql};
 use model::{Subnet, property, secret};
 use resource_schema::ocf::AgentName;
 use resource_schema::{ADDRESS_TYPES, Start, check_service_name, types as schema};
@@ -46,7 +46,8 @@ pub fn check_property(start: &Start, name: &str, subnets: &[Subnet]) -> Result<(
         (_, "StopSignal") => drop(generic_application::parse_stop_signal(text)?),
         (_, "HealthCheck") => health_check::check_syntax(text)?,
         (_, "Environment") => drop(process_settings::parse_variables(start.list(name))?),
-        (_, "Schedule") => drop(scheduled_task::parse_schedule(text)?),
+        (_, "Schedule") => drop(crate::schedule::parse_cron(text)?),
+        (_, "TimeZone") => drop(crate::schedule::parse_zone(text.trim())?),
         (_, "ServiceName") => drop(check_service_name(text).map_err(ConfigError::from)?),
         (_, "Limits") => {
             for limit in start.list(name).iter().filter(|limit| !limit.trim().is_empty()) {

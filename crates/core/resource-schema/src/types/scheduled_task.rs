@@ -15,13 +15,15 @@ pub const TYPE: BuiltInType = BuiltInType {
         CPU_LIMIT,
         text("CurrentDirectory", "the working directory of the program"),
         ENVIRONMENT,
+        text(FIRST_TIME_ZONE, "the time zone of the node on which it first came online").read_only(),
         GROUP,
         list(LAST_RESULTS, "the latest runs, oldest first: start time, node and result").read_only(),
         LIMITS,
         MEMORY_LIMIT,
         dword(RUN_TIMEOUT, 0, Range::Any, "how long a run may take before it is killed; 0 for no limit").unit("s"),
-        text(SCHEDULE, "when it runs, as in a crontab, in the time zone of its node: 30 2 * * *, @hourly").required(),
+        text(SCHEDULE, "when it runs, as in a crontab, in its time zone: 30 2 * * *, @hourly").required(),
         SHELL,
+        text(TIME_ZONE, "the time zone of Schedule, such as Europe/Berlin; if empty, FirstTimeZone"),
         USER,
     ],
     optional: &[
@@ -51,6 +53,8 @@ const SAFEGUARDS: Safeguards = Safeguards {
 };
 
 pub const SCHEDULE: &str = "Schedule";
+pub const TIME_ZONE: &str = "TimeZone";
+pub const FIRST_TIME_ZONE: &str = "FirstTimeZone";
 pub const RUN_TIMEOUT: &str = "RunTimeout";
 pub const LAST_RESULTS: &str = "LastResults";
 /// Results of a run. Any other text says why it has failed.

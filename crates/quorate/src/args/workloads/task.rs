@@ -19,7 +19,7 @@ pub(crate) enum TaskCommand {
     Create {
         /// Name of the task
         name: String,
-        /// When it runs, as in a crontab, in the time zone of its node: "30 2 * * *", @hourly
+        /// When it runs, as in a crontab, in the time zone of its first node: "30 2 * * *", @hourly
         #[arg(long, value_name = "TIMES")]
         schedule: String,
         /// Command line, which /bin/sh runs

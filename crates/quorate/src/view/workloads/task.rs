@@ -19,7 +19,7 @@ pub(crate) struct TaskView {
 
 #[derive(Serialize, JsonSchema, Debug)]
 pub(crate) struct RunView {
-    /// RFC 3339, in the time zone of its node.
+    /// RFC 3339, in the time zone of the task.
     pub(crate) started: String,
     pub(crate) node: String,
     /// `running`, `succeeded`, or why it has failed.

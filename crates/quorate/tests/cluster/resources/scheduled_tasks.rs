@@ -25,6 +25,27 @@ fn task_runs_once_for_each_time_and_keeps_its_results() {
 }
 
 #[test]
+fn schedule_keeps_its_time_zone_on_another_node() {
+    let dir = tempfile::tempdir().unwrap();
+    let mut services = bootstrap(dir.path(), 2);
+    for (id, zone) in [(1, "EAST-3"), (2, "WEST5")] {
+        let node = services.node(id);
+        node.stop();
+        node.environment.push(("TZ".into(), zone.into()));
+        node.start();
+        services.wait_all_up();
+    }
+    let sh = Shell(&services);
+    sh.ok("quorate task create T --schedule '30 2 29 2 *' --command true");
+    sh.eventually("quorate resource properties T --private | grep 'FirstTimeZone.*EAST-3'");
+    sh.ok("quorate group move T n2");
+    sh.eventually("quorate resource show T | grep '02:30:00 +03:00'");
+    sh.fails("quorate resource set T TimeZone=Europe/Atlantis", "TimeZone");
+    sh.ok("quorate resource set T TimeZone=+09:00; quorate group move T n1");
+    sh.eventually("quorate resource show T | grep '02:30:00 +09:00'");
+}
+
+#[test]
 fn drain_announces_a_running_task_and_signals_it() {
     let dir = tempfile::tempdir().unwrap();
     let services = bootstrap(dir.path(), 2);

@@ -6,13 +6,15 @@ use crate::config_error::ConfigError;
 use crate::context::process::{Process, Signal};
 use crate::exec::output_tail::OutputTail;
 use crate::exec::process_settings::ProcessSettings;
+use crate::schedule::{Schedule, local_zone};
 use crate::{Call, Context, Failure, ResourceType, StatusUpdate, Stopwatch};
-use chrono::{DateTime, FixedOffset, Local, SecondsFormat, SubsecRound};
-use croner::Cron;
+use jiff::{Timestamp, ZonedDateTime};
 use model::name::truncate;
 use model::{Value, Win32Code};
 use resource_schema::types::generic_application::STOP_SIGNAL;
-use resource_schema::types::scheduled_task::{LAST_RESULTS, RUN_TIMEOUT, RUNNING, SCHEDULE, SUCCEEDED};
+use resource_schema::types::scheduled_task::{
+    FIRST_TIME_ZONE, LAST_RESULTS, RUN_TIMEOUT, RUNNING, SCHEDULE, SUCCEEDED, TIME_ZONE,
+};
 use std::time::Duration;
 
 const RESULTS_MAX: usize = 10;
@@ -28,8 +30,8 @@ pub(super) fn create() -> Box<dyn ResourceType> {
 struct ScheduledTask {
     argv: Vec<String>,
     settings: ProcessSettings,
-    schedule: Option<Cron>,
-    due: Option<DateTime<Local>>,
+    schedule: Option<Schedule>,
+    due: Option<ZonedDateTime>,
     /// The current run. It is kept here, because the host may drop the future of `watch_failure` at any time.
     run: Option<Run>,
     results: Vec<String>,
@@ -70,11 +72,15 @@ impl Run {
     }
 }
 
-pub(crate) fn parse_schedule(text: &str) -> Result<Cron, ConfigError> {
-    let invalid = |why| ConfigError::invalid(format!("Schedule `{text}` names no time, as `30 2 * * *` would: {why}"));
-    let schedule: Cron = text.parse().map_err(invalid)?;
-    schedule.find_next_occurrence(&Local::now(), false).map_err(invalid)?;
-    Ok(schedule)
+/// Returns the time zone of the schedule. It must not depend on the node, or a task that moves west runs again.
+fn zone_of(context: &Context) -> Result<String, ConfigError> {
+    let mut stored = [TIME_ZONE, FIRST_TIME_ZONE].into_iter().map(|name| context.start.text(name).trim());
+    if let Some(zone) = stored.find(|zone| !zone.is_empty()) {
+        return Ok(zone.to_owned());
+    }
+    let zone = local_zone()?;
+    context.record_properties(vec![(FIRST_TIME_ZONE, Value::Sz(zone.as_str().into()))]);
+    Ok(zone)
 }
 
 impl ScheduledTask {
@@ -82,7 +88,7 @@ impl ScheduledTask {
         self.settings = ProcessSettings::read(context)?;
         let argv = self.settings.argv(context.start.text("CommandLine"));
         self.argv = argv.map_err(|source| ConfigError::CommandLine { property: "CommandLine", source })?;
-        self.schedule = Some(parse_schedule(context.start.text(SCHEDULE))?);
+        self.schedule = Some(Schedule::parse(context.start.text(SCHEDULE), &zone_of(context)?)?);
         self.results = context.start.list(LAST_RESULTS).to_vec();
         Ok(())
     }
@@ -93,11 +99,8 @@ impl ScheduledTask {
         let processes = context.processes();
         let stage = Stage::Starting(Box::pin(async move { processes.start(command).await }));
         self.run = Some(Run { stage, tail, stopwatch: Stopwatch::start() });
-        self.results.push(format!(
-            "{} {} {RUNNING}",
-            Local::now().to_rfc3339_opts(SecondsFormat::Millis, true),
-            context.node.name
-        ));
+        let now = self.schedule.as_ref().map(|schedule| schedule.format(Timestamp::now())).unwrap_or_default();
+        self.results.push(format!("{now} {} {RUNNING}", context.node.name));
         self.results.drain(..self.results.len().saturating_sub(RESULTS_MAX));
         self.report(context, "it is running");
     }
@@ -112,12 +115,15 @@ impl ScheduledTask {
             );
         }
         // This node's clock may be behind that of the node which made the last run.
-        let last_start = self.results.last().and_then(|last| last.split(' ').next()?.parse::<DateTime<Local>>().ok());
-        let after = Local::now().max(last_start.unwrap_or_default()).trunc_subsecs(0);
-        self.due = self.schedule.as_ref().and_then(|schedule| next_run(schedule, after));
+        let last_start = self.results.last().and_then(|last| last.split(' ').next()?.parse::<Timestamp>().ok());
+        let after = Timestamp::now().max(last_start.unwrap_or_default());
+        self.due = self.schedule.as_ref().and_then(|schedule| schedule.next_run(after));
         self.report(
             context,
-            &self.due.map_or("no further run is scheduled".into(), |due| format!("next run at {due}")),
+            &self
+                .due
+                .as_ref()
+                .map_or("no further run is scheduled".into(), |due| due.strftime("next run at %F %T %:z").to_string()),
         );
     }
 
@@ -141,35 +147,16 @@ impl ScheduledTask {
                 let result = result.map_err(|why| over_limit.map_or(why.clone(), |limit| format!("{why} ({limit})")));
                 self.end_run(context, result.err().as_deref().unwrap_or(SUCCEEDED));
             }
-            match self.due.map_or(Ok(Duration::MAX), |due| (due - Local::now()).to_std()) {
+            match self
+                .due
+                .as_ref()
+                .map_or(Ok(Duration::MAX), |due| due.timestamp().duration_since(Timestamp::now()).try_into())
+            {
                 Ok(remaining) => context.processes().sleep(remaining.min(CLOCK_INTERVAL)).await,
                 Err(_) => self.start_run(context),
             }
         }
     }
-}
-
-/// As under cron, a schedule with `*` for its minute or hour follows real time when the clocks change. Any other runs
-/// once at each of its times.
-fn next_run(schedule: &Cron, after: DateTime<Local>) -> Option<DateTime<Local>> {
-    let fields = Vec::from_iter(schedule.as_str().split_whitespace());
-    let clock_fields = &fields[..fields.len().min(if fields.len() > 5 { 3 } else { 2 })];
-    if !clock_fields.iter().any(|field| field.starts_with('*') || field.eq_ignore_ascii_case("@hourly")) {
-        return schedule.find_next_occurrence(&after, false).ok();
-    }
-    let offset_at = |time: DateTime<FixedOffset>| *time.with_timezone(&Local).offset();
-    next_in_real_time(schedule, after.fixed_offset(), offset_at).map(|time| time.with_timezone(&Local))
-}
-
-fn next_in_real_time(
-    schedule: &Cron,
-    after: DateTime<FixedOffset>,
-    offset_at: impl Fn(DateTime<FixedOffset>) -> FixedOffset,
-) -> Option<DateTime<FixedOffset>> {
-    let next = |time: &DateTime<FixedOffset>| schedule.find_next_occurrence(time, false).ok();
-    // If the offset is another one by then, the search is repeated in that offset.
-    let offset = offset_at(next(&after)?);
-    std::iter::successors(next(&after.with_timezone(&offset)), next).find(|time| offset_at(*time) == offset)
 }
 
 fn result_of(run: &str) -> Option<&str> {
@@ -221,26 +208,5 @@ impl ResourceType for ScheduledTask {
             self.start_run(context);
             Ok(())
         })
-    }
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-
-    #[test]
-    fn frequent_task_runs_through_a_change_of_the_clocks() {
-        let time = |text: &str| DateTime::parse_from_rfc3339(&format!("2026-10-25T{text}")).unwrap();
-        let offset_at =
-            |at| *if at < time("01:00:00Z") { time("00:00:00+02:00") } else { time("00:00:00+01:00") }.offset();
-        for (schedule, after, expected) in [
-            ("* * * * *", "02:30:00+02:00", "02:31:00+02:00"),
-            ("* * * * *", "02:59:00+02:00", "02:00:00+01:00"),
-            ("15 * * * *", "02:15:00+02:00", "02:15:00+01:00"),
-            ("*/20 4 * * *", "02:15:00+02:00", "04:00:00+01:00"),
-        ] {
-            let next = next_in_real_time(&schedule.parse().unwrap(), time(after), offset_at);
-            assert_eq!(next, Some(time(expected)), "{schedule} after {after}");
-        }
     }
 }
