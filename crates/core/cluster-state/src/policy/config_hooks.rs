@@ -4,6 +4,7 @@
 use crate::apply::Apply;
 use crate::runtime::{Durations, EarlierLease, GroupRuntime, Hold, LeaseLengths, Recovery, ResourceRuntime, Timer};
 use imbl::Vector;
+use model::level::Feature;
 use model::{Attempt, Epoch, GroupId, GroupState, NodeId, ResourceId, ResourceState, WallTime};
 use std::sync::Arc;
 
@@ -107,6 +108,8 @@ impl Apply<'_> {
     pub(crate) fn group_deleted(&mut self, group: GroupId) {
         if let Some(runtime) = self.state.runtime.groups.remove(&group) {
             self.disown(runtime.owner, group);
+            // A drain may have been waiting only for this group.
+            self.drains.extend(self.state.supports(Feature::AbandonedWork).then_some(runtime.owner));
             self.move_provider_wait(group, runtime.provider_wait, None);
             self.index_starting(group, runtime.starting, None);
             self.move_timer(Timer::LeaveOwner(group), runtime.leave_at, None);

@@ -6,6 +6,7 @@ use crate::policy::events::{name_of_node, name_of_resource};
 use crate::policy::health_gate::{Verdict, Workloads};
 use crate::runtime::{HealthGate, Hold, ResourceRuntime, RestartStage};
 use crate::state::State;
+use model::level::Feature;
 use model::{ClusterTime, GroupId, GroupState, NodeId, Refused, ResourceId, ResourceState, message};
 
 const RULE: &str = "policies 33.9";
@@ -49,7 +50,9 @@ impl Apply<'_> {
         for &(node, copy) in &remaining {
             let group = self.state.config.resource(copy).group;
             let is_in_progress = self.state.resource(copy).rolling_restart == Some(RestartStage::InProgress);
-            let has_failed = self.state.group_state(group) == GroupState::Failed || !self.state.desired_online(copy);
+            let has_failed = self.state.group_state(group) == GroupState::Failed
+                || !self.state.desired_online(copy)
+                || self.state.has_lost_its_providers(copy);
             match is_in_progress {
                 true if has_failed => {
                     remaining.iter().for_each(|(_, copy)| self.set_restart_stage(*copy, None));
@@ -131,6 +134,16 @@ impl State {
 
     fn stays_online(&self, id: ResourceId) -> bool {
         self.resource(id).state == ResourceState::Online && self.resource(id).hold.is_none() && self.desired_online(id)
+    }
+
+    /// Returns whether the resource stays offline, because its copy has come to rest without what it depends on.
+    fn has_lost_its_providers(&self, id: ResourceId) -> bool {
+        let config = self.config.resource(id);
+        let copy = self.group(config.group);
+        self.supports(Feature::AbandonedWork)
+            && copy.state != GroupState::Pending
+            && !copy.has_deferred_steps
+            && !config.dependencies.satisfied(|provider| self.resource(*provider).state == ResourceState::Online)
     }
 
     /// Returns whether the resource, the rest of its copy and the groups that depend on copies have come to rest.
