@@ -28,7 +28,7 @@ fn redis_switches_over_and_fails_over() {
             r"printf 'protected-mode no\ndir /var/lib/redis\nrepl-diskless-sync-delay 0\n' >/etc/redis/redis.conf",
         );
     }
-    create_role(&it, "ocf:heartbeat:redis", "config=/etc/redis/redis.conf");
+    create_role(&it, "ocf:heartbeat:redis", "config=/etc/redis/redis.conf Leftover=none");
     let redis = "timeout 3 redis-cli -h 10.77.0.100";
     let write = |key: &str| it.eventually("n3", &format!(r"printf 'set {key} 1\nwait 2 1000\n' | {redis} | grep 2"));
     write("first");
