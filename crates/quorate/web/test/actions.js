@@ -1,7 +1,7 @@
 // Runs the actions of groups, resources and nodes by keyboard alone: opens the object, reads the plan, applies it, and checks the result on
 // the command line.
 
-import { writeFileSync } from 'node:fs';
+import { copyFileSync, writeFileSync } from 'node:fs';
 import { checkAccess, quorate, until } from './browser.js';
 import { apply, fill, openObject, outcome, press, readPlan } from './keyboard.js';
 
@@ -9,6 +9,7 @@ import { apply, fill, openObject, outcome, press, readPlan } from './keyboard.js
 const FOLDER = String(process.env.QUORATE_CLUSTER);
 const MAY_STOP = `${FOLDER}/may-stop`;
 const MAY_BE_ENDED = `${FOLDER}/may-be-ended`;
+const SETTINGS_OF_N3 = `${FOLDER}/node3/node.toml`;
 
 /**
  * The button, what its plan says, and whether `quorate -o json` shows that it was done. `now` and `before` are the
@@ -111,6 +112,9 @@ const TASKS = [
                 first: () => {
                     quorate('group', 'move', 'Nightly', 'n3');
                     quorate('cluster', 'set', 'QuarantineThreshold=1');
+                    // A node that answers cannot be confirmed off, so keep its service from starting again.
+                    copyFileSync(SETTINGS_OF_N3, `${SETTINGS_OF_N3}.good`);
+                    writeFileSync(SETTINGS_OF_N3, '[');
                     process.kill(quorate('node', 'show', 'n3').pid, 'SIGKILL');
                 },
                 plan: /1 group would change/,
@@ -123,6 +127,7 @@ const TASKS = [
         [
             {
                 button: 'quorate node clear-quarantine n3',
+                first: () => copyFileSync(`${SETTINGS_OF_N3}.good`, SETTINGS_OF_N3),
                 plan: /No group/,
                 done: now => now.status_information === 0,
             },
