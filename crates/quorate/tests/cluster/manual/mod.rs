@@ -29,7 +29,8 @@ const SETUP: &[(&str, Before, &str)] = &[
     (
         "CHANGELOG.md",
         Before::Text,
-        "quorate group create Box; quorate resource create box --group Box --type ocf:heartbeat:docker",
+        "quorate group create Box; quorate resource create box --group Box --type ocf:heartbeat:docker
+        quorate resource set box Leftover=harmless",
     ),
     ("docs/agents.md", Before::Text, "quorate group offline DB"),
     ("docs/copies.md", Before::Examples, SLEEPERS),
