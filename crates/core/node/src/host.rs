@@ -80,7 +80,7 @@ pub enum HostEvent {
 }
 
 /// Converts a host's release message into a log command.
-pub fn released_command(released: Released) -> LogCommand {
+pub(crate) fn released_command(released: Released) -> LogCommand {
     let Released { node, incarnation, cause, groups } = released;
     LogCommand::Member(MemberCommand::Released { node, incarnation, cause, groups })
 }

@@ -28,7 +28,7 @@ pub mod timing;
 pub mod upgrade;
 
 pub use effects::{ClientResponse, Effects, EndCause, SnapshotTask};
-pub use host::{FreezeCommand, HostCommand, HostEvent, released_command};
+pub use host::{FreezeCommand, HostCommand, HostEvent};
 #[cfg(feature = "fault-injection")]
 pub use injected_faults::InjectedFaults;
 pub use input::{Input, Now, Ticket};

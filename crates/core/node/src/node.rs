@@ -6,6 +6,7 @@ mod host_report;
 mod lost_nodes;
 mod migration;
 mod proposals;
+mod release;
 mod replay;
 
 use crate::agent::Agent;
@@ -126,6 +127,7 @@ pub struct Node {
     pub(crate) stop: StopTracker,
     freeze: FreezeTracker,
     host: HostReporter,
+    release: Option<release::OwnRelease>,
     lost: LostNodes,
     replay: Replay,
     migration: Migration,
@@ -198,6 +200,7 @@ impl Node {
             stop: StopTracker::default(),
             freeze: FreezeTracker::default(),
             host: HostReporter::default(),
+            release: None,
             lost: LostNodes::default(),
             replay: Replay::default(),
             migration: Migration::default(),
@@ -351,7 +354,7 @@ impl Node {
             }
             Input::Stop(request) => self.request_stop(now.boot, request),
             Input::Links(links) => self.stop.links = links,
-            Input::HostFinished(released) => self.handle_host_finished(released),
+            Input::HostFinished(released) => self.handle_host_finished(now.boot, released),
             Input::HostGone => self.handle_host_gone(),
             Input::HandOver { lease_ms } => self.start_hand_over(now.boot, lease_ms),
             Input::HandOverFailed => self.cancel_hand_over(),
@@ -369,6 +372,7 @@ impl Node {
         let mut effects = Effects::default();
         self.drive(now);
         self.drive_host_report(now.boot, &mut effects);
+        self.drive_release(now.boot);
         self.find_end_of_replay(now.boot);
         self.flush_proposals(now, &mut effects);
         if let Some(round) = self.reads.start_round() {

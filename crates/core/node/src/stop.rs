@@ -17,19 +17,18 @@ pub use effects::{StopCause, StopEffects, StopNotice};
 pub use situation::LinkState;
 
 use crate::effects::{Effects, EndCause};
-use crate::host::released_command;
 use crate::node::Node;
 use cluster_state::command::MemberCommand;
 use cluster_state::policy::cluster::stop_order::SIMULTANEOUS_MS;
 use draining::{Drain, DrainStep};
-use model::{BootTime, NodeId, Released};
+use model::{BootTime, NodeId};
 use situation::Situation;
 use std::collections::BTreeMap;
 
 /// Interval at which `Stopping` is proposed again until the state reflects it; the log may have dropped it.
 const RETRY_MS: u64 = 200;
 /// A leader that is missing for longer is not just changing, and an event loop that is silent for longer has stalled.
-pub const SILENCE_MS: u64 = 1_000;
+const SILENCE_MS: u64 = 1_000;
 /// How long a service may take to restart. An ordinary stop waits no longer for other nodes, so a longer wait is logged.
 const RESTART_MS: u64 = 3_000;
 /// Time limit for one step: recording `Stopping`, finishing the host, or the other nodes doing so. The service manager's
@@ -53,7 +52,6 @@ pub enum StopRequest {
 pub(crate) struct StopTracker {
     stop: Option<Stop>,
     pub(crate) links: BTreeMap<NodeId, LinkState>,
-    host_has_finished: bool,
     effects: StopEffects,
 }
 
@@ -193,11 +191,6 @@ impl Node {
         self.stop.stop.get_or_insert(Stop::new(now)).drain.take_if(|_| !drains);
     }
 
-    pub(crate) fn handle_host_finished(&mut self, released: Released) {
-        self.stop.host_has_finished = true;
-        self.proposals.push(released_command(released));
-    }
-
     pub(crate) fn handle_host_gone(&mut self) {
         self.stop.effects.exit = self.stop.stop.as_ref().map(|stop| stop.cause);
     }
@@ -205,8 +198,8 @@ impl Node {
     /// Call it last, when `effects.ended` is known.
     pub(crate) fn advance_stop(&mut self, now: BootTime, effects: &mut Effects) {
         self.exit_instead_of_restart(effects);
-        let (is_member, is_frozen) = (self.is_member(), self.is_frozen());
-        let StopTracker { stop, links, host_has_finished, effects: due } = &mut self.stop;
+        let (is_member, is_frozen, host_has_finished) = (self.is_member(), self.is_frozen(), self.has_released());
+        let StopTracker { stop, links, effects: due } = &mut self.stop;
         if let Some(stop) = stop.as_mut().filter(|_| due.exit.is_none()) {
             let seen = Situation {
                 now,
@@ -216,7 +209,7 @@ impl Node {
                 links,
                 is_member,
                 is_frozen,
-                host_has_finished: *host_has_finished,
+                host_has_finished,
                 #[cfg(feature = "fault-injection")]
                 faults: self.faults,
             };

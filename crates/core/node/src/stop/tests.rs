@@ -2,10 +2,11 @@
 
 use super::StopNotice::{DrainTimedOut, HostTimedOut, LeavesMinority, VoteIsNeeded};
 use super::*;
+use crate::host::released_command;
 use cluster_state::State;
 use cluster_state::command::{ClusterCommand, Command, GroupCommand, PropertyChange, PropertyScope, ResourceCommand};
 use consensus::io::Status;
-use model::{GroupId, Guid, Incarnation, ReleaseCause, ResourceId, Value, VoterId};
+use model::{GroupId, Guid, Incarnation, ReleaseCause, Released, ResourceId, Value, VoterId};
 use state_fixture::{apply_ok, joined};
 
 const POLL_MS: u64 = 100;

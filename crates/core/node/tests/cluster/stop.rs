@@ -45,6 +45,16 @@ fn sigterm_announces_then_finishes_the_host_then_exits() {
 }
 
 #[test]
+fn incarnation_ends_although_the_cluster_ignores_its_release() {
+    let mut fixture = running();
+    let ignored = Released { incarnation: Incarnation(99), ..released(3) };
+    send(&mut fixture, Input::HostFinished(ignored));
+    assert!(fixture.is_up(3) && !fixture.has_ended);
+    fixture.advance(model::release::RELEASE_RESEND_TIMEOUT_MS);
+    assert!(fixture.has_ended);
+}
+
+#[test]
 fn second_signal_ends_the_drain() {
     let mut fixture = running();
     fixture.last_is_reachable = false;

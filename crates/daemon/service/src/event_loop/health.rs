@@ -1,22 +1,17 @@
-//! Health state that the event loop keeps next to the core, and the checks that run on each tick: the resource host's
-//! exit (`host_exit`), fitness to lead (`leader_transfer`) and membership (`membership_status`).
+//! Health state that the event loop keeps next to the core, and the checks that run on each tick: fitness to lead
+//! (`leader_transfer`) and membership (`membership_status`).
 
-use crate::event_loop::{EventLoop, ExitReason};
+use crate::event_loop::EventLoop;
 use crate::runtime::log_writer::spawn_thread;
 use membership::input::MembersView;
-use model::{BootTime, NodeId, Released};
+use model::{BootTime, NodeId};
 use node::leader::health::LeaderHealth;
-use node::stop::SILENCE_MS;
-use node::{EndCause, Input, Now};
+use node::{Input, Now};
 use std::collections::VecDeque;
 
 /// Health state of this service. Starts empty.
 #[derive(Default)]
 pub struct HealthState {
-    /// Release message of this node's host, and when it was last proposed.
-    pub(crate) release: Option<(Released, BootTime)>,
-    /// Time at which the host exited after releasing everything.
-    pub(crate) host_exited_at: Option<BootTime>,
     pub(crate) host_crashes: VecDeque<BootTime>,
     /// A connection to every other node has been attempted at least once.
     pub(crate) has_dialed_all: bool,
@@ -73,18 +68,10 @@ impl EventLoop {
     }
 
     pub(crate) fn run_tick_checks(&mut self, now: Now) {
-        self.resend_release(now);
         self.check_leader_fitness(now);
         self.log_membership(now.boot);
         self.check_eviction(now.boot);
         self.peers.set_has_lease(self.heartbeats.contacts().lease_until() > now.boot);
         self.record_identity();
-        let gone = self.loop_state.health.host_exited_at;
-        if gone.is_some_and(|since| now.boot.since_ns(since) / 1_000_000 > SILENCE_MS) && !self.node.is_stopping() {
-            tracing::error!(
-                "the resource host has released everything and stopped, and the cluster did not record that in time"
-            );
-            self.loop_state.exit_reason = Some(ExitReason::IncarnationEnded(EndCause::HostFinished));
-        }
     }
 }

@@ -1,39 +1,18 @@
-//! Handles the end of the resource host: proposes its release message, and restarts it after a crash (leases 8, 9).
+//! Restarts the resource host after a crash (leases 8).
 
 use crate::event_loop::{EventLoop, ExitReason};
-use model::Released;
 use node::{HostEvent, Input, Now};
 
-/// Interval at which the host's release message is proposed again until the state reflects it; the log may have dropped
-/// it.
-const RELEASE_RESEND_INTERVAL_MS: u64 = 200;
 /// A host that crashes this often within the window below has a problem that a new one would have too.
 const HOST_CRASHES_MAX: usize = 5;
 const HOST_CRASH_WINDOW_MS: u64 = 60_000;
 
 impl EventLoop {
-    /// Proposes that this incarnation is over, because the host will start nothing more (leases 9).
-    pub(crate) fn handle_host_finished(&mut self, now: Now, released: Released) {
-        self.loop_state.health.release = Some((released.clone(), now.boot));
-        self.node.handle(now, Input::HostFinished(released));
-    }
-
-    pub(crate) fn resend_release(&mut self, now: Now) {
-        let member = self.node.is_member() || self.node.is_isolated();
-        let Some((released, sent_at)) = &mut self.loop_state.health.release else { return };
-        if member && now.boot >= sent_at.plus_ms(RELEASE_RESEND_INTERVAL_MS) {
-            *sent_at = now.boot;
-            self.node.handle(now, Input::Proposal(node::released_command(released.clone())));
-        }
-    }
-
-    /// Handles the host's exit. If it had released everything, this incarnation ends too, once the state confirms the
-    /// release or after a timeout (leases 8). Otherwise it crashed: its guard has killed what it ran, and a new host is
-    /// started.
+    /// Handles the host's exit. If it had released everything, the node ends this incarnation. Otherwise it crashed: its
+    /// guard has killed what it ran, and a new host is started.
     pub(crate) fn handle_host_exited(&mut self, now: Now) {
         let health = &mut self.loop_state.health;
         if self.host.has_finished() {
-            health.host_exited_at = Some(now.boot);
             return;
         }
         if self.node.is_finishing() {

@@ -103,7 +103,7 @@ impl EventLoop {
             "the cluster still counts its previous incarnation as a member"
         } else if state.node_runtime(me).is_some_and(|node| !node.unterminated.is_empty()) {
             "`terminate` keeps failing for a resource of its previous incarnation"
-        } else if self.loop_state.health.release.is_some() {
+        } else if self.node.has_released() {
             "its resource host has released everything and stopped"
         } else if !self.node.can_get_lease() {
             "the leader does not answer its heartbeats; check that the firewall lets UDP pass"

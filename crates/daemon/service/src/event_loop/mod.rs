@@ -233,7 +233,6 @@ impl EventLoop {
                     self.node.handle(now, Input::Read { ticket });
                 }
             }
-            Event::HostFinished(released) => self.handle_host_finished(now, released),
             Event::ResourceChanged(start) => self.change_resource(*start),
             Event::NameServer(server) => self.host.set_name_server(server),
             Event::HostExited => self.handle_host_exited(now),

@@ -100,7 +100,7 @@ fn handle_message(message: FromHost, context: &ReaderContext) {
                 return events.send(Event::Fatal("the resource host finished without a valid release message".into()));
             };
             finished.store(true, Ordering::Release);
-            events.send(Event::HostFinished(signed.released));
+            events.input(Input::HostFinished(signed.released));
         }
     }
 }

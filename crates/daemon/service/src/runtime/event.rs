@@ -2,7 +2,7 @@
 
 use cluster_state::command::LogCommand;
 use ip_address::Interfaces;
-use model::{BootTime, NodeId, Refusal, Released, Request, VersionRange};
+use model::{BootTime, NodeId, Refusal, Request, VersionRange};
 use node::quorum::split_brain::SplitBrain;
 use node::{ClientResponse, Input, StopRequest};
 use resource_schema::Start;
@@ -50,8 +50,6 @@ pub enum Event {
     Read {
         responder: oneshot::Sender<ClientResponse>,
     },
-    /// The resource host reported that it has released everything and will start nothing more.
-    HostFinished(Released),
     /// Sends the resource host the changed properties of a running attempt.
     ResourceChanged(Box<Start>),
     /// Sends the resource host the name server at which names are registered.

@@ -200,10 +200,6 @@ impl World {
             ServiceEvent::Step => self.step_service(node),
             ServiceEvent::Tick => {
                 self.feed(node, Input::Tick);
-                let release_message = self.service(node).filter(|service| service.node.is_member());
-                if let Some(released) = release_message.and_then(|service| service.release_message.clone()) {
-                    self.feed(node, Input::Proposal(node::released_command(released)));
-                }
                 self.check_leader_health(node);
                 self.schedule_tick(node);
             }
