@@ -36,6 +36,10 @@ pub enum Feature {
     StopProof,
     /// A drain ends when its last group is deleted, and a rolling restart when its copy can no longer start.
     AbandonedWork,
+    /// A copy counts as online only while the providers are online that it alone runs (policies 33.8).
+    CopyProviders,
+    /// A task keeps the time zone of its first node.
+    TaskZones,
 }
 
 /// Name of the validation check for what an upgrade changes.
@@ -54,7 +58,11 @@ pub const SUPPORTED_VERSIONS: VersionRange =
 impl Version {
     pub fn supports(self, feature: Feature) -> bool {
         match feature {
-            Feature::StoredResults | Feature::StopProof | Feature::AbandonedWork => self.level >= 5,
+            Feature::StoredResults
+            | Feature::StopProof
+            | Feature::AbandonedWork
+            | Feature::CopyProviders
+            | Feature::TaskZones => self.level >= 5,
         }
     }
 

@@ -11,10 +11,11 @@ mod summary;
 
 use super::resources::dependency_order::Steps;
 use crate::apply::Apply;
-use crate::config::GroupKind;
+use crate::config::{GroupKind, ResourceConfig};
 use crate::injected_faults::injected;
 use crate::state::State;
-use model::{GroupId, GroupState, NodeId, ResourceState};
+use model::level::Feature;
+use model::{GroupId, GroupState, NodeId, ResourceId, ResourceState};
 
 impl Apply<'_> {
     pub(super) fn reconcile_template(&mut self, template: GroupId) {
@@ -92,17 +93,40 @@ impl State {
     /// Returns whether the node's copy runs everything that the template should, and is not about to stop any of it.
     pub fn has_online_copy(&self, template: GroupId, node: NodeId) -> bool {
         let Some(copy) = self.config.copy_on(template, node).map(|id| self.config.group(id)) else { return false };
-        let is_required = |original| self.config.resources.contains_key(&original) && self.persistent_online(original);
-        let mut required =
-            self.members_of(copy).filter(|member| member.config.copy_of.is_some_and(is_required)).peekable();
+        let is_required = |resource: &ResourceConfig| {
+            resource.copy_of.is_some_and(|id| self.config.resources.contains_key(&id) && self.persistent_online(id))
+        };
+        // A provider that only this copy runs is not among the required resources, and needs its own check.
+        let provides = |id: &ResourceId| {
+            self.desired_online(*id)
+                && (is_required(self.config.resource(*id))
+                    || !self.supports(Feature::CopyProviders)
+                    || self.stays_online_with_providers(*id))
+        };
+        let mut required = self.members_of(copy).filter(|member| is_required(member.config)).peekable();
         !copy.deleting
             && required.peek().is_some()
             && required.all(|member| {
                 member.desired_online
                     && member.runtime.state == ResourceState::Online
                     && member.runtime.hold.is_none()
-                    && member.config.dependencies.satisfied(|provider| self.desired_online(*provider))
+                    && member.config.dependencies.satisfied(provides)
             })
+    }
+
+    fn stays_online(&self, id: ResourceId) -> bool {
+        self.resource(id).state == ResourceState::Online && self.resource(id).hold.is_none() && self.desired_online(id)
+    }
+
+    fn stays_online_with_providers(&self, resource: ResourceId) -> bool {
+        let mut staying = self.with_providers(resource);
+        staying.retain(|id| self.stays_online(*id));
+        while let Some(lacking) = (staying.iter().copied())
+            .find(|id| !self.config.resource(*id).dependencies.satisfied(|provider| staying.contains(provider)))
+        {
+            staying.remove(&lacking);
+        }
+        staying.contains(&resource)
     }
 
     /// Returns a group that needs the node's copy and may be running there.

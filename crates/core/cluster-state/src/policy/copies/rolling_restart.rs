@@ -132,10 +132,6 @@ impl State {
         Box::new(HealthGate { started: self.time, checks, ..HealthGate::default() })
     }
 
-    fn stays_online(&self, id: ResourceId) -> bool {
-        self.resource(id).state == ResourceState::Online && self.resource(id).hold.is_none() && self.desired_online(id)
-    }
-
     /// Returns whether the resource stays offline, because its copy has come to rest without what it depends on.
     fn has_lost_its_providers(&self, id: ResourceId) -> bool {
         let config = self.config.resource(id);
