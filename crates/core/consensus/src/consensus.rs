@@ -182,7 +182,11 @@ impl Consensus {
     pub fn step(&mut self, mut message: Message) {
         let local_state = self.local_state();
         let Some(kind) = validate(&mut message, &local_state) else { return };
-        self.loss = self.loss.or_else(|| log_loss::detect(kind, &message, &local_state));
+        let loss = log_loss::detect(kind, &message, &local_state);
+        if self.loss.is_none() && loss.is_some_and(|loss| self.can_make_up_for(loss)) {
+            return self.report_lost_entries(&message);
+        }
+        self.loss = self.loss.or(loss);
         if self.loss.is_some() {
             return;
         }
@@ -205,6 +209,7 @@ impl Consensus {
         if kind == MessageType::MsgAppendResponse {
             self.finish_empty_probe(&message);
         }
+        self.notice_lost_entries(&message);
         let second_vote = self.second_vote_with(&message);
         match kind {
             MessageType::MsgRequestPreVote => self.step_pre_vote(message),

@@ -1,6 +1,6 @@
 //! Detects from peer messages that this voter's log lacks entries it has acknowledged, because its disk was wiped or
 //! restored from an older copy. Such a voter could elect a leader that lacks those entries (Raft 5.2), so it stops
-//! participating.
+//! participating, unless it knows that it was restored (`restored`).
 
 use std::fmt;
 
@@ -24,6 +24,14 @@ pub enum LogLoss {
     LeftBehind { by: VoterId },
     /// Quorum was forced on this node, although the cluster had not lost it.
     MajorityRuns { member: VoterId },
+}
+
+impl LogLoss {
+    /// Returns whether the log is only shorter than it was, so that a leader can bring it up to date.
+    pub fn leaves_older_copy(self) -> bool {
+        // Every founder begins with entry 1.
+        matches!(self, LogLoss::Behind { last_index: 2.., .. })
+    }
 }
 
 /// Formats the loss as a clause about the log, for use in a longer sentence.

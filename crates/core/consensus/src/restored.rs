@@ -5,7 +5,8 @@
 //! that is left. For that it sends pre-vote requests as usual, but does not count the answers.
 
 use crate::consensus::Consensus;
-use crate::io::LogEnd;
+use crate::io::{self, LogEnd};
+use crate::log_loss::LogLoss;
 use raft::eraftpb::Message;
 use raft::prelude::MessageType;
 use std::collections::BTreeMap;
@@ -49,6 +50,36 @@ impl Consensus {
                 false
             }
             _ => false,
+        }
+    }
+
+    /// The only voter of a log would lead again as soon as it is cut off, and so has to leave for good.
+    pub(crate) fn can_make_up_for(&self, loss: LogLoss) -> bool {
+        self.is_restored() && loss.leaves_older_copy() && self.current_voters().nodes().any(|voter| voter != self.me)
+    }
+
+    /// Rejects a heartbeat that names entries which this voter no longer has. Raft never rejects one otherwise.
+    pub(crate) fn report_lost_entries(&mut self, heartbeat: &io::Message) {
+        if let Some(restored) = &mut self.restored {
+            restored.commit_index = restored.commit_index.max(heartbeat.commit);
+        }
+        let (from, to, term) = (heartbeat.to, heartbeat.from, heartbeat.term);
+        let mut response = Message { from, to, term, reject: true, ..Message::default() };
+        response.set_msg_type(MessageType::MsgHeartbeatResponse);
+        self.engine.raft.msgs.push(response);
+    }
+
+    /// After such a rejection, the leader looks for the end of that voter's log again, as after an election.
+    pub(crate) fn notice_lost_entries(&mut self, message: &Message) {
+        let is_rejection = message.get_msg_type() == MessageType::MsgHeartbeatResponse && message.reject;
+        if !is_rejection || !self.is_leader() || message.term != self.engine.raft.term {
+            return;
+        }
+        let raft = &mut self.engine.raft;
+        let next_index = raft.raft_log.last_index() + 1;
+        if let Some(progress) = raft.mut_prs().get_mut(message.from).filter(|progress| progress.matched > 0) {
+            progress.become_probe();
+            (progress.matched, progress.next_idx) = (0, next_index);
         }
     }
 

@@ -45,6 +45,12 @@ impl RestoreMarker {
         Stamp::write(&self.path, RESTORED).map(|()| Some(evidence))
     }
 
+    /// Records another node's proof of a restore. Returns false if the restore was known already.
+    pub(crate) fn record_proof(&self) -> io::Result<bool> {
+        let is_news = Stamp::read(&self.path)?.is_none_or(|stamp| stamp.note != RESTORED);
+        Stamp::write(&self.path, RESTORED).map(|()| is_news)
+    }
+
     /// On a slow disk, the new mark is renamed seconds after it was written, and would look backdated.
     pub(crate) fn note_new_mark(&self) {
         // A mark that cannot be changed was not replaced either.

@@ -50,3 +50,24 @@ fn longest_log_wins_if_all_voters_were_restored() {
         cluster.wait("all to catch up", |cluster| all.iter().all(|id| !cluster.node(*id).log().is_restored()));
     }
 }
+
+#[test]
+fn leader_resends_what_a_restored_voter_had_acknowledged() {
+    for seed in 0..20 {
+        let (mut cluster, leader) = Cluster::with_leader(&[1, 2, 3], seed);
+        let restored = *cluster.nodes.keys().find(|id| **id != leader).unwrap();
+        cluster.write_commands(3);
+        cluster.wait_until_all_applied();
+        let copy = cluster.node(restored).disk.clone();
+        cluster.write_commands(3);
+        cluster.wait_until_all_applied();
+        cluster.damaged.insert(restored);
+        cluster.crash(restored);
+        cluster.node(restored).disk = copy;
+        start_restored(&mut cluster, restored);
+        cluster.wait("it to catch up", |cluster| !cluster.node(restored).log().is_restored());
+        assert_eq!((cluster.leader(), cluster.node(restored).log().loss()), (Some(leader), None));
+        cluster.crash(leader);
+        cluster.write_commands(3);
+    }
+}

@@ -35,6 +35,12 @@ pub fn announce_new_node(settings_file: &Path, settings: &Settings) -> std::io::
     raft_log::init_second_mark(&mark, instance, voter).map_err(std::io::Error::other)
 }
 
+/// Returns whether the node can catch up after a restart, because it will then know that it was restored.
+pub(crate) fn prepare_to_catch_up(start: &StartOptions, loss: LogLoss) -> bool {
+    let record = || RestoreMarker::beside(&mark_file(&start.settings)).record_proof();
+    loss.leaves_older_copy() && record().inspect_err(|error| tracing::error!("{error}")).is_ok_and(|is_news| is_news)
+}
+
 /// Marks the log as unusable after other nodes have proved it stale, and returns the explanation. A log that is merely
 /// older than the cluster is not marked but checked again at each start, because any machine on the network could claim
 /// to be a member.

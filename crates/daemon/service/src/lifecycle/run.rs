@@ -95,7 +95,9 @@ pub fn run(start: &StartOptions, format: LogFormat, inherited: Option<Inherited>
             );
             ExitCode::from(EXIT_EVICTED)
         }
-        Ok(ExitReason::IncarnationEnded(EndCause::LogLost(loss))) => fail(&log_loss::condemn_and_explain(start, loss)),
+        Ok(ExitReason::IncarnationEnded(EndCause::LogLost(loss))) if !log_loss::prepare_to_catch_up(start, loss) => {
+            fail(&log_loss::condemn_and_explain(start, loss))
+        }
         Ok(ExitReason::IncarnationEnded(cause @ EndCause::OlderPeer(_))) => fail(&cause.to_string()),
         Ok(ExitReason::IncarnationEnded(cause)) => {
             tracing::warn!("this incarnation is over: {cause}; the service restarts");

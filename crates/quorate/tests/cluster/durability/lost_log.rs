@@ -174,3 +174,30 @@ fn voter_without_log_or_mark_is_detected_by_peers() {
     services.node(1).start();
     wait_until("the change is there", DEADLINE, || services.try_json(2, &["db", "get", "Kept", "Value"]));
 }
+
+/// The leader stays the same, and so knows that the node had more entries. Only the first copy shows its origin.
+#[test]
+fn node_restored_beside_a_running_cluster_catches_up() {
+    let dir = tempfile::tempdir().unwrap();
+    let mut services = three_node_cluster(dir.path());
+    let (files, image) = (services.files(3), dir.path().join("image"));
+    for (round, leaves_trace) in [true, false].into_iter().enumerate() {
+        services.node(3).kill_all();
+        copy(&files, &image);
+        services.node(3).start();
+        services.wait_all_up();
+        services.json(1, &["db", "set", "Kept", "Value", &round.to_string()]);
+        services.json(3, &["db", "get", "Kept", "Value"]);
+        services.node(3).kill_all();
+        std::fs::remove_dir_all(&files).unwrap();
+        std::fs::rename(&image, &files).unwrap();
+        if !leaves_trace {
+            std::fs::remove_file(files.join("node.identity")).unwrap();
+        }
+        services.node(3).start();
+        services.wait_all_up();
+        assert_eq!(services.json(3, &["--local", "db", "get", "Kept", "Value"])["value"], round.to_string());
+        assert!(services.log(3).contains("may have been restored"));
+        wait_for_votes(&services, 3, 3);
+    }
+}
