@@ -4,12 +4,14 @@ use crate::api_handle::ClientApi;
 use cluster_state::State;
 use cluster_state::command::{Description, MemberCommand};
 use host_proto::host::Described;
+use model::level::Feature;
 use model::release::STOP_FAILED;
 use model::{Attempt, ResourceId, ResourceState};
 use proto::DecodeError;
 use proto::command::value_from_wire;
 use proto::error::{decode_all, decode_guid, required};
 use resource_schema::storage_in_use::KEEP_STATUS;
+use resource_schema::types::scheduled_task::FIRST_TIME_ZONE;
 use std::collections::BTreeMap;
 use std::time::Duration;
 use tokio::sync::mpsc;
@@ -24,18 +26,21 @@ type PendingDescriptions = BTreeMap<ResourceId, Description>;
 /// Submits descriptions to the cluster until the service exits.
 pub async fn submit(api: ClientApi, mut update: mpsc::UnboundedReceiver<Described>) {
     let mut latest = api.router.latest.clone();
-    let mut pending = PendingDescriptions::new();
+    let (mut pending, mut early_zones) = (PendingDescriptions::new(), PendingDescriptions::new());
     loop {
         tokio::select! {
             next = update.recv() => match next {
                 Some(next) => add(&mut pending, next),
                 None => return,
             },
-            is_running = latest.changed(), if !pending.is_empty() => if !is_running { return },
+            is_running = latest.changed(), if !pending.is_empty() || !early_zones.is_empty() => {
+                if !is_running { return }
+            }
         }
         while let Ok(next) = update.try_recv() {
             add(&mut pending, next);
         }
+        hold_zones(&mut pending, &mut early_zones, &latest.get().state);
         let mut ready = take_ready(&mut pending, &latest.get().state).into_iter();
         for update in ready.by_ref() {
             let (node, incarnation, description) = (api.me(), api.incarnation, update.clone());
@@ -57,6 +62,24 @@ fn add(pending: &mut PendingDescriptions, update: Described) {
             pending.insert(update.resource, merge(before, update));
         }
         Err(error) => tracing::error!(%error, "a resource description from the resource host cannot be decoded"),
+    }
+}
+
+/// The previous level ignores the time zone of a task, so the raise of the level submits it again. Otherwise the task
+/// would take the zone of its next owner, and could run again there.
+fn hold_zones(pending: &mut PendingDescriptions, early: &mut PendingDescriptions, state: &State) {
+    if state.version().supports(Feature::TaskZones) {
+        for (id, zone) in std::mem::take(early) {
+            let newer = pending.remove(&id).unwrap_or_else(|| zone.clone());
+            pending.insert(id, merge(Some(zone), newer));
+        }
+        return;
+    }
+    for (id, update) in pending {
+        if let Some(zone) = update.properties.iter().find(|(name, _)| name == FIRST_TIME_ZONE) {
+            let (text, properties) = (String::new(), vec![zone.clone()]);
+            early.insert(*id, Description { text, code: KEEP_STATUS, properties, ..*update });
+        }
     }
 }
 

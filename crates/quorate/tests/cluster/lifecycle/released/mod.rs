@@ -248,3 +248,16 @@ fn application_data_under_reserved_names_is_renamed() {
     dev.stop();
     assert!(!record.hook_has_run());
 }
+
+#[test]
+fn task_that_is_online_keeps_its_time_zone_from_the_raise_on() {
+    let record = Record::unpack("732a08a/stopped");
+    let dev = record.start();
+    dev.json(&["task", "create", "Zoned", "--schedule", "30 2 29 2 *", "--command", "true"]);
+    let has_zone = || ask(&dev.dir, "db tree").to_string().contains("FirstTimeZone").then_some(());
+    let is_scheduled = || ask(&dev.dir, "task show Zoned").to_string().find("next run at");
+    wait_until("the host has described the task", DEADLINE, is_scheduled);
+    assert_eq!(has_zone(), None);
+    dev.json(&["cluster", "upgrade"]);
+    wait_until("the zone is stored", DEADLINE, has_zone);
+}
