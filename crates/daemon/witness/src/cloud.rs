@@ -318,14 +318,17 @@ impl WitnessStore for Cloud {
 
     fn check_deserves_vote(&mut self) -> Result<(), WitnessStoreError> {
         self.check_exclusive_create()?;
+        let mut has_winner = false;
         for _ in 0..RACE_ROUNDS {
             // Writes cannot race for an object that an earlier check has left.
             let path = self.directory.clone().join(format!("{CHECK_OBJECT}-{:016x}", fastrand::u64(..)));
-            if self.count_creations(&path, RACE_WRITERS)? > 1 {
-                return Err(created_twice("the service does not check If-None-Match atomically"));
+            match self.count_creations(&path, RACE_WRITERS)? {
+                0 => {}
+                1 => has_winner = true,
+                _ => return Err(created_twice("the service does not check If-None-Match atomically")),
             }
         }
-        Ok(())
+        has_winner.ok_or_else(|| WitnessStoreError::new("the service refuses all writes of an object that race"))
     }
 }
 

@@ -109,7 +109,11 @@ fn check_others_cannot_move(share: &Path, own: &Draft) -> Result<(), WitnessStor
     // A server may map root to another user.
     let own_uid = fs::metadata(&own.0).map_err(|error| store_error(&own.0, &error))?.uid();
     let (users, groups) = ([0, own_uid, geteuid().as_raw()], [0, getegid().as_raw()]);
-    for directory in share.canonicalize().map_err(|error| store_error(share, &error))?.ancestors() {
+    // Whoever can change the directory that holds a link can point it elsewhere.
+    let resolve = |path: &Path| path.canonicalize().map_err(|error| store_error(path, &error));
+    let links = share.ancestors().filter(|path| path.is_symlink()).filter_map(Path::parent);
+    let places: Vec<PathBuf> = links.chain([share]).map(resolve).collect::<Result<_, _>>()?;
+    for directory in places.iter().flat_map(|place| place.ancestors()) {
         let metadata = fs::metadata(directory).map_err(|error| store_error(directory, &error))?;
         let others = if groups.contains(&metadata.gid()) { 0o002 } else { 0o022 };
         let remedy = if !users.contains(&metadata.uid()) {
@@ -217,6 +221,16 @@ mod tests {
         assert!(store.write(1, Record::default(), Record::default()).unwrap());
         assert!(store.read().unwrap().is_some());
         store
+    }
+
+    #[test]
+    fn share_is_refused_behind_a_link_that_others_can_replace() {
+        let (share, open) = (tempfile::tempdir().unwrap(), tempfile::tempdir().unwrap());
+        let link = open.path().join("share");
+        std::os::unix::fs::symlink(share.path(), &link).unwrap();
+        let mut store = created_in(&link);
+        fs::set_permissions(open.path(), fs::Permissions::from_mode(0o777)).unwrap();
+        assert!(store.read().unwrap_err().to_string().contains("chmod go-w"));
     }
 
     #[test]

@@ -4,7 +4,7 @@ use crate::heartbeat::Contacts;
 use crate::runtime::log_writer::spawn_thread;
 use crate::system::clock::boot_time;
 use model::BootTime;
-use std::path::{Path, PathBuf};
+use std::path::PathBuf;
 use std::sync::Arc;
 use std::thread::sleep;
 use std::time::Duration;
@@ -15,7 +15,7 @@ const GRACE: Duration = Duration::from_millis(100);
 pub fn start(contacts: Arc<Contacts>, state_dir: PathBuf) {
     spawn_thread("lease backstop", move || {
         resource_host::realtime::set_thread_priority();
-        let mut enforced = BootTime(0);
+        let (mut enforced, mut failed) = (BootTime(0), BootTime(0));
         loop {
             let until = contacts.lease_until();
             if until > boot_time() {
@@ -23,18 +23,21 @@ pub fn start(contacts: Arc<Contacts>, state_dir: PathBuf) {
                 continue;
             }
             sleep(GRACE);
-            if until != enforced {
-                enforce(&state_dir, || contacts.lease_until() == until);
-                enforced = until;
+            if until == enforced {
+                continue;
+            }
+            match resource_host::leftovers::kill_unfrozen(&state_dir, || contacts.lease_until() == until) {
+                Ok(killed) => {
+                    enforced = until;
+                    if killed > 0 {
+                        tracing::warn!("killed applications that were still running after the end of the lease");
+                    }
+                }
+                Err(error) if std::mem::replace(&mut failed, until) != until => {
+                    tracing::error!(%error, "applications may still be running after the end of the lease");
+                }
+                Err(_) => {}
             }
         }
     });
-}
-
-fn enforce(state_dir: &Path, is_expired: impl Fn() -> bool) {
-    match resource_host::leftovers::kill_unfrozen(state_dir, is_expired) {
-        Ok(0) => {}
-        Ok(_) => tracing::warn!("killed applications that were still running after the end of the lease"),
-        Err(error) => tracing::error!(%error, "applications may still be running after the end of the lease"),
-    }
 }

@@ -11,7 +11,7 @@ const PROGRAM_TIMEOUT: Duration = Duration::from_secs(2);
 pub(super) fn reason(info: &Info) -> io::Result<Option<&'static str>> {
     Ok(match info.identity() {
         _ if info.only_raises_an_alarm() => Some("it only raises an alarm"),
-        b"Software Watchdog" => softdog_ignores_timeouts()?.then_some("softdog has soft_noboot set"),
+        b"Software Watchdog" => softdog_reason(soft_noboot()?),
         b"IPMI" => {
             let action = os::file::read_text_if_present(IPMI_ACTION)?;
             action.is_some_and(|action| action.trim() == "none").then_some("ipmi_watchdog has action=none")
@@ -20,9 +20,17 @@ pub(super) fn reason(info: &Info) -> io::Result<Option<&'static str>> {
     })
 }
 
+/// The module may have been loaded by hand, with any parameter.
+fn softdog_reason(soft_noboot: Option<bool>) -> Option<&'static str> {
+    match soft_noboot {
+        Some(is_set) => is_set.then_some("softdog has soft_noboot set"),
+        None => Some("softdog may have soft_noboot set; put `options softdog soft_noboot=0` in /etc/modprobe.d"),
+    }
+}
+
 /// The parameter is not in sysfs. The driver logs it when it is loaded; once that line is gone, only the configuration
 /// of modprobe, which includes the kernel's command line, is left.
-fn softdog_ignores_timeouts() -> io::Result<bool> {
+fn soft_noboot() -> io::Result<Option<bool>> {
     let output = |words: &[&str]| {
         let output = os::Program::new(words[0]).args(&words[1..]).timeout(PROGRAM_TIMEOUT).blocking_output();
         output
@@ -31,8 +39,8 @@ fn softdog_ignores_timeouts() -> io::Result<bool> {
     };
     // The log may be closed to this process, which is no worse than a line that is gone.
     match output(&["dmesg"]).ok().and_then(|log| last_soft_noboot(&log)) {
-        Some(is_set) => Ok(is_set),
-        None => Ok(last_soft_noboot(&output(&["modprobe", "--showconfig"])?).unwrap_or(false)),
+        None => Ok(last_soft_noboot(&output(&["modprobe", "--showconfig"])?)),
+        logged => Ok(logged),
     }
 }
 
@@ -52,5 +60,10 @@ mod tests {
         assert_eq!(last_soft_noboot(&(loaded(1) + &loaded(0))), Some(false));
         assert_eq!(last_soft_noboot("options softdog nowayout=1 soft_noboot=1\n"), Some(true));
         assert_eq!(last_soft_noboot("options s3c2410_wdt soft_noboot=1\n"), None);
+    }
+
+    #[test]
+    fn softdog_counts_only_if_it_is_known_to_reset() {
+        assert_eq!([Some(false), Some(true), None].map(|it| softdog_reason(it).is_none()), [true, false, false]);
     }
 }
