@@ -549,6 +549,9 @@ events! {
     1076 "A group waits for the power agent of its old node."
         "That node is a virtual machine and has stopped responding. If it is only paused, it wakes up with the group running."
         "Nothing: the group starts when the agent has switched the machine off, or has given up.";
+    1079 "A group is still not started, although its maintenance mode has ended."
+        "The node on which it may have been started by hand is down, and its return would show nothing about that copy."
+        "Switch the machine off and confirm that: `quorate node confirm-off NODE`. Or bring the node back, stop the copy, and end the mode again.";
 }
 
 #[cfg(test)]

@@ -771,4 +771,5 @@ message_table! {
     1076 GroupWaitsForPowerAgent { group node } "Group \"{group}\" waits for the power agent of {node}, because that virtual machine may only be paused.";
     1077 PowerAgentIsAwaited { node } "{node} may only be paused, and its power agent is switching it off";
     1078 PowerAgentGaveUp { node } "the power agent of {node} has given up, and the lease of that node is over";
+    1079 GroupStillWaitsForMaintenance { group node next } "Group \"{group}\" is still not started: it may have been started by hand on {node}, which is down. Confirm that machine off or, once it is up and nothing of the group runs there, repeat `{next}`.";
 }

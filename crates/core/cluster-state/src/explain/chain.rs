@@ -172,6 +172,8 @@ fn node_with_leftovers(sentence: &MessageKind) -> Option<&MessageArg> {
         | MessageKind::GroupWaitsForMount { node, .. }
         | MessageKind::GroupWaitsForProof { node, .. }
         | MessageKind::GroupWaitsForMaintenance { node, .. }
+        | MessageKind::GroupStillWaitsForMaintenance { node, .. }
+        | MessageKind::GroupWaitsForPowerAgent { node, .. }
         | MessageKind::GroupWaitsForReset { node, .. }
         | MessageKind::GroupWaitsForConfirmation { node, .. }
         | MessageKind::GroupNotStartedAfterTerminateFailed { node, .. } => Some(node),

@@ -100,8 +100,10 @@ impl State {
             WaitReason::OwnerIsolated { .. } => self.suggest_move(group),
             WaitReason::OwnerPaused(node) => self.suggest_resume(*node).or_else(|| self.suggest_move(group)),
             WaitReason::Provider(Provider::Group(provider)) => self.suggest_group_online(*provider),
-            WaitReason::Leftovers(LeftoverWait { cause: LeftoverCause::Maintenance, .. }) => {
-                Some(self.end_of_maintenance(group))
+            WaitReason::Leftovers(LeftoverWait { node, cause: LeftoverCause::Maintenance, .. })
+                if self.active_incarnation(*node).is_some() =>
+            {
+                Some(self.end_of_maintenance(group, *node))
             }
             WaitReason::Leftovers(LeftoverWait { node, until: None, .. }) => self.suggest_confirm_off(*node),
             WaitReason::Parked | WaitReason::AntiAffinity | WaitReason::Affinity | WaitReason::NoCapacity => {

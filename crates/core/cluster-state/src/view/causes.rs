@@ -146,6 +146,7 @@ fn is_wait(text: &Message) -> bool {
             | MessageKind::GroupStaysOffline { .. }
             | MessageKind::GroupWaitsForConfirmation { .. }
             | MessageKind::GroupWaitsForMaintenance { .. }
+            | MessageKind::GroupStillWaitsForMaintenance { .. }
             | MessageKind::GroupWaitsForMount { .. }
             | MessageKind::GroupWaitsForProof { .. }
             | MessageKind::GroupWaitsForNode { .. }

@@ -43,6 +43,29 @@ impl Run {
         run
     }
 
+    fn promote(settings: &[&str]) -> Run {
+        let type_name = role::PRIMARY_TYPE.name;
+        let mut run = Run { world: World::new(), type_name, first_copy_acts: true, story: Vec::new() };
+        let (agent, copy) = (format!("type {AGENT}"), format!("resource db in Copies type {AGENT}"));
+        set_up(&mut run.world, &["nodes n1 n2 n3", "up n1 n2 n3", &agent, "group Copies on n1", &copy]);
+        set_up(&mut run.world, settings);
+        let steps = [
+            "set private resource db PromotedMax 1",
+            "set group Copies Copies 4294967295",
+            "online group Copies",
+            "group G on n1",
+            &format!("resource it in G type \"{type_name}\""),
+            "group-depend G on Copies",
+            "settle",
+            "node n1 replica score 30",
+            "node n2 replica score 20",
+            "online group G",
+            "settle",
+        ];
+        set_up(&mut run.world, &steps);
+        run
+    }
+
     fn create_on(&mut self, node: &str) {
         let (group, resource) = (format!("group G on {node}"), format!("resource it in G type \"{}\"", self.type_name));
         set_up(&mut self.world, &[&group, &resource, "online group G", "settle"]);
@@ -103,7 +126,6 @@ fn go_through(known: &BuiltInType, trouble: Trouble) {
 #[test]
 fn no_type_acts_twice() {
     use Trouble::*;
-    // A role is its copy's promotion, and has the cases of section 34.
     let is_role = |known: &BuiltInType| [role::PRIMARY_TYPE.name, role::STANDBY_TYPE.name].contains(&known.name);
     let acts = |known: &&BuiltInType| known.safeguards.stop_proof.runs != Runs::Nothing && !is_role(known);
     for known in BUILT_IN_TYPES.iter().chain([&ocf::TYPE]).filter(acts) {
@@ -111,5 +133,29 @@ fn no_type_acts_twice() {
         {
             go_through(known, trouble);
         }
+    }
+}
+
+/// A role acts through the copy that it promotes. An agent's copy outlives the lease, and so does one that was started by
+/// hand, whatever its type.
+#[test]
+fn no_role_acts_twice() {
+    let under_lease = "set private resource db Leftover none";
+    let announced_move = ["move group G to n2", "node n1 replica done", "node n2 replica done", "node n3 replica done"];
+    let troubles: [(&[&str], &[&str]); 5] = [
+        (&[], &[]),
+        (&[], &["move group G to n2", "wait 60min"]),
+        (&[], &[&announced_move[..], &["node n1 replica fails stuck", "wait 60min"]].concat()),
+        (&[under_lease], &["maintain resource db"]),
+        (&[under_lease], &["maintain resource db@n1"]),
+    ];
+    for (settings, trouble) in troubles {
+        let mut run = Run::promote(settings);
+        run.steps(trouble);
+        run.steps(&["node n1 down", "settle", "wait 60min", "settle"]);
+        assert!(!run.step("delete group G force"), "{:#?}", run.story);
+        run.first_copy_acts = false;
+        run.steps(&["node n1 confirm-off", "settle"]);
+        assert_eq!(run.copies(), 1, "the role is not started after {:#?}", run.story);
     }
 }

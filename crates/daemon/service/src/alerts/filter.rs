@@ -16,6 +16,7 @@ pub fn topics_of(event: &Event) -> &'static [Topic] {
         MessageKind::GroupIsFailed { .. } if is_serious => &[Topic::GroupFailed],
         MessageKind::GroupStaysOffline { .. }
         | MessageKind::GroupWaitsForMaintenance { .. }
+        | MessageKind::GroupStillWaitsForMaintenance { .. }
         | MessageKind::GroupWaitsForMount { .. }
         | MessageKind::GroupWaitsForProof { .. }
         | MessageKind::GroupWaitsForConfirmation { .. }

@@ -21,6 +21,7 @@ use model::Message;
 use model::level::Feature;
 use model::release::TERMINATE_TIMEOUT;
 use model::{Epoch, GroupId, Incarnation, NOT_RELEASED, NodeId, Refused, ResourceId, Win32Code, message};
+use resource_schema::declarations::Runs;
 use resource_schema::ocf::AgentName;
 use resource_schema::types::generic_service::UNIT_TYPE;
 use resource_schema::{Leftover, ResourceSettings};
@@ -40,7 +41,7 @@ impl Apply<'_> {
             (None, LeftoverCause::Exclusive) => ("policies 22.7", message!(GroupWaitsForMount { group, node, next })),
             (None, LeftoverCause::Silent) => ("policies 22.1", message!(GroupWaitsForProof { group, node, next })),
             (None, LeftoverCause::Maintenance) => {
-                let next = self.state.end_of_maintenance(id);
+                let next = self.state.end_of_maintenance(id, wait.node);
                 ("policies 22.16", message!(GroupWaitsForMaintenance { group, node, next }))
             }
             (None, LeftoverCause::PowerAgent) => ("policies 22.18", message!(GroupWaitsForPowerAgent { group, node })),
@@ -195,6 +196,12 @@ impl State {
         own.chain(self.promoted_replica_of(group))
     }
 
+    /// Returns false for a resource that only holds settings, such as a witness.
+    pub(super) fn runs_something(&self, resource: ResourceId) -> bool {
+        let known = resource_schema::implementation(&self.config.resource(resource).type_name);
+        known.is_none_or(|known| known.safeguards.stop_proof.runs != Runs::Nothing)
+    }
+
     /// Returns the time allowed for `terminate` to stop the resource's leftovers; 0 if it cannot have any.
     pub(crate) fn terminate_limit_ms(&self, resource: ResourceId) -> u32 {
         let config = self.config.resource(resource);
@@ -252,10 +259,15 @@ impl State {
         self.config.old_logs.leftover(&settings).unwrap_or_else(|| settings.leftover())
     }
 
-    /// Returns whether any group must wait more than `ms` for what the node's hosts have started.
+    /// Returns whether any group must wait more than `ms` for the node, except in maintenance mode.
     pub fn waits_for_leftovers_on(&self, node: NodeId, ms: u64) -> bool {
         let is_long = |wait: LeftoverWait| wait.until.is_none_or(|until| until.since_ms(self.time) > ms);
-        !self.groups_waiting_for(node, |wait| wait.cause != LeftoverCause::Maintenance && is_long(wait)).is_empty()
+        let is_worked_on = |group: GroupId| {
+            self.group(group).leftover_wait.is_some_and(|wait| {
+                wait.cause == LeftoverCause::Maintenance && !self.has_outlasted_maintenance(group, wait)
+            })
+        };
+        !self.groups_waiting_for(node, is_long).into_iter().all(is_worked_on)
     }
 
     /// Returns the groups whose wait a resource host of the node can end.

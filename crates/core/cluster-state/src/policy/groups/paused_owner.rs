@@ -7,7 +7,6 @@ use crate::policy::events::name_of_node;
 use crate::runtime::{LeftoverCause, LeftoverWait};
 use crate::state::State;
 use model::{GroupId, NodeId, Refused, message};
-use resource_schema::declarations::Runs;
 
 impl Apply<'_> {
     pub(crate) fn power_off_failed(&mut self, node: NodeId) -> Result<Reply, Refused> {
@@ -21,13 +20,9 @@ impl State {
     /// Returns the wait of a group that needs no fencing, and is about to leave its silent owner.
     pub(super) fn power_agent_wait(&self, group: GroupId) -> Option<LeftoverWait> {
         let node = self.group(group).owner;
-        let runs_something = |id| {
-            let known = resource_schema::implementation(&self.config.resource(id).type_name);
-            known.is_none_or(|known| known.safeguards.stop_proof.runs != Runs::Nothing)
-        };
         let waits = self.can_be_paused(node)
             && !self.config.is_copy(group)
-            && self.running_parts(group).any(runs_something)
+            && self.running_parts(group).any(|id| self.runs_something(id))
             && self.has_proven_agent(node);
         waits.then_some(LeftoverWait { node, until: None, cause: LeftoverCause::PowerAgent })
     }

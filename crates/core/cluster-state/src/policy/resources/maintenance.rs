@@ -18,14 +18,21 @@ use model::Message;
 use model::{Refused, ResourceId, ResourceState, message};
 
 impl Apply<'_> {
-    /// Turns maintenance mode on or off. Idempotent.
+    /// Turns maintenance mode on or off.
     pub(crate) fn set_maintenance(&mut self, id: ResourceId, on: bool) -> Result<Reply, Refused> {
         for (_, copy) in Vec::from_iter(self.state.config.copies_of_resource(id)) {
             self.set_maintenance(copy, on)?;
         }
-        if self.state.config.resource(id).in_maintenance == on {
-            return Ok(Reply::Done);
+        if self.state.config.resource(id).in_maintenance != on {
+            self.change_maintenance(id, on);
         }
+        if !on {
+            self.end_maintenance_waits(Some(id));
+        }
+        Ok(Reply::Done)
+    }
+
+    fn change_maintenance(&mut self, id: ResourceId, on: bool) {
         self.write_maintenance(id, on);
         // Touch the resource, so that its node notifies the resource host.
         self.change_resource(id, |_| {});
@@ -46,9 +53,7 @@ impl Apply<'_> {
         self.record_resource(Level::Information, id, rule, text, Vec::new());
         if !on {
             self.run_deferred_recovery(id);
-            self.end_maintenance_waits();
         }
-        Ok(Reply::Done)
     }
 
     /// Tells every resource host that the cluster's maintenance mode has changed (policies 4.16).
@@ -57,7 +62,7 @@ impl Apply<'_> {
             self.change_resource(id, |_| {});
             self.run_deferred_recovery(id);
         }
-        self.end_maintenance_waits();
+        self.end_maintenance_waits(None);
     }
 
     /// Runs the recovery that was deferred during maintenance mode, if any.

@@ -57,7 +57,7 @@ const STUCK: &[Scenario] = &[
     ("8-start/persistent-state-ignored", 1, Group, "Web", "with persistent states ignored", "group online Web"),
     ("22-remains/harmless-copies", 1, Group, "Web", "`terminate` may still be running on n1", "explain n1"),
     ("22-remains/silent-node", 1, Group, "Web", "may still run part of it", "node confirm-off n1"),
-    ("22-remains/maintenance-on-a-silent-node", 1, Group, "Web", "started by hand", "resource maintenance app off"),
+    ("22-remains/maintenance-on-a-silent-node", 1, Group, "Web", "started by hand", "node confirm-off n1"),
     ("22-remains/terminate-failed", 1, Group, "Web", "`terminate` failed on n1", "node confirm-off n1"),
     ("22-remains/unterminated", 2, Group, "Job", "joins once a retry succeeds", "resource log job"),
     ("9-affinity/enforced-waits-until-the-other-stops", 0, Group, "B", "anti-affine to it", "group show A"),

@@ -443,8 +443,7 @@ fn check_converged(state: &State) {
         let persistent = resource.persistent_online.unwrap_or(config.persistent_online);
         let wanted = runtime.requested_online.unwrap_or(persistent) && !group.standby;
         // Healing does not end maintenance mode.
-        let is_left_to_administrator = group.leftover_wait.is_some_and(|wait| wait.cause == LeftoverCause::Maintenance)
-            && config.resources.iter().any(|id| state.config().resources[id].in_maintenance);
+        let is_left_to_administrator = group.leftover_wait.is_some_and(|wait| wait.cause == LeftoverCause::Maintenance);
         let is_unfit =
             is_left_to_administrator || matches!(state.start_obstacle(resource.group), Some(WaitReason::Unhealthy(..)));
         let free = wanted && runtime.hold.is_none() && runtime.recovery == Recovery::Free && !config.deleting;
