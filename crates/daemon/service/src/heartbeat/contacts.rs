@@ -10,10 +10,7 @@ use std::sync::atomic::{AtomicBool, AtomicU64, Ordering};
 pub struct Contacts {
     /// Boot time at which each node was last seen.
     pub(super) last_seen: Mutex<BTreeMap<NodeId, BootTime>>,
-    /// The incarnation in each node's latest heartbeat.
-    pub(super) incarnations: Mutex<BTreeMap<NodeId, Incarnation>>,
-    /// For each node, when its latest heartbeat arrived, and its own boot clock in that heartbeat.
-    pub(super) uptimes: Mutex<BTreeMap<NodeId, (BootTime, BootTime)>>,
+    pub(super) heartbeats: Mutex<BTreeMap<NodeId, LatestHeartbeat>>,
     /// End of this node's lease, 0 before the first one.
     pub(super) lease_until: AtomicU64,
     /// On the leader: start time of the latest round that a quorum answered, or 0 before the first.
@@ -21,6 +18,14 @@ pub struct Contacts {
     /// See [`membership::Machine::awaits_term_writes`].
     pub(super) awaits_term_writes: AtomicBool,
     pub(super) recency: Recency,
+}
+
+#[derive(Clone, Copy)]
+pub struct LatestHeartbeat {
+    pub incarnation: Incarnation,
+    pub arrived_at: BootTime,
+    /// The sender's own boot clock.
+    pub uptime: BootTime,
 }
 
 impl Contacts {
@@ -36,11 +41,11 @@ impl Contacts {
     }
 
     pub fn incarnation(&self, node: NodeId) -> Option<Incarnation> {
-        self.incarnations.lock().expect("no thread panics with it").get(&node).copied()
+        self.latest_heartbeat(node).map(|heartbeat| heartbeat.incarnation)
     }
 
-    pub fn uptime(&self, node: NodeId) -> Option<(BootTime, BootTime)> {
-        self.uptimes.lock().expect("no thread panics with it").get(&node).copied()
+    pub fn latest_heartbeat(&self, node: NodeId) -> Option<LatestHeartbeat> {
+        self.heartbeats.lock().expect("no thread panics with it").get(&node).copied()
     }
 
     pub fn lease_until(&self) -> BootTime {

@@ -423,10 +423,9 @@ impl HeartbeatThread {
         if let Some(Message::Heartbeat(heartbeat)) = &message
             && self.machine.contacts().contains_key(&from)
         {
-            let incarnations = &self.shared.contacts.incarnations;
-            incarnations.lock().expect("no thread panics with it").insert(from, heartbeat.incarnation);
-            let uptimes = &self.shared.contacts.uptimes;
-            uptimes.lock().expect("no thread panics with it").insert(from, (boot_time(), heartbeat.sent));
+            let (incarnation, uptime) = (heartbeat.incarnation, heartbeat.sent);
+            let latest = contacts::LatestHeartbeat { incarnation, arrived_at: boot_time(), uptime };
+            self.shared.contacts.heartbeats.lock().expect("no thread panics with it").insert(from, latest);
             if self.clone_detector.has_two_incarnations(from, heartbeat) {
                 self.events.send(Event::SplitBrain(SplitBrain::TwoIncarnations(from)));
             }

@@ -40,6 +40,7 @@ async fn spawn_state_watchers(api: ClientApi, described: UnboundedReceiver<Descr
     tokio::spawn(api.vault.clone().run());
     tokio::spawn(crate::validate::watch(api.clone()));
     tokio::spawn(crate::power_fencing::watch(api.clone()));
+    tokio::spawn(crate::power_fencing::audit::watch(api.clone()));
     tokio::spawn(crate::node_checks::watch(api.clone()));
     tokio::spawn(crate::rolling_update::watch(api.clone()));
     tokio::spawn(tasks::systemd_units::watch(api.clone()));

@@ -15,6 +15,7 @@ const EXIT_STATUS_OFF: i32 = 2;
 const PUBLIC_OPTIONS: &[&str] = &["ip", "ipaddr", "ipport", "plug", "port", "lanplus", "ssl", "ssl_insecure"];
 
 /// The fence agent of one node, with its options.
+#[derive(Clone, PartialEq, Eq)]
 pub(super) struct FenceAgent {
     program: String,
     options: String,

@@ -4,6 +4,7 @@
 //! It shortens long waits, ends those that would otherwise need an administrator, and keeps a paused virtual machine
 //! from waking up beside its successor.
 
+pub(crate) mod audit;
 mod error;
 mod fence_agent;
 mod silence;
@@ -36,7 +37,7 @@ const RETRY_INTERVAL_MS: u64 = 15_000;
 const AGENT_TIMEOUT: Duration = Duration::from_secs(600);
 /// Timeout for an agent's `status` action in `quorate validate`.
 const VALIDATE_TIMEOUT: Duration = Duration::from_secs(10);
-pub(crate) const CHECK_NAME: &str = "power agent";
+pub const CHECK_NAME: &str = "power agent";
 const NEXT_COMMAND: &str = "quorate node power-agent --help";
 
 /// Fences silent nodes until the service exits. Only the leader acts, and only while a majority responds to it, because
@@ -70,6 +71,7 @@ pub async fn watch(api: ClientApi) {
                 give_up(&api, node);
                 continue;
             };
+            let agent = if audit::has_failed(state, node) { Err(FenceError::FailedAudit) } else { agent };
             let task = tokio::spawn(fence_node(api.clone(), node, state.live_incarnation(node), agent));
             attempts.insert(node, (now, task));
         }
@@ -123,21 +125,25 @@ async fn fence_node(
 /// Records a failure as a health fault, which stays until `off` succeeds or an administrator removes it: a working
 /// `status` proves nothing about `off`.
 async fn report(api: &ClientApi, node: NodeId, result: Result<(), FenceError>) {
-    let published = api.router.latest.get();
-    let name = node_name(&published.state, node);
-    let id = format!("power off of {name}");
-    let is_reported = published.state.health_faults().iter().any(|known| known.id == id);
-    let command = match (result, is_reported) {
-        (Err(reason), false) => {
-            let description = format!("The machine of {name} was not switched off: {reason}");
-            ClusterCommand::AddHealthFault(HealthFault {
-                id,
-                description,
-                provider: CHECK_NAME.into(),
-                ..HealthFault::default()
-            })
-        }
-        (Ok(()), true) => ClusterCommand::RemoveHealthFault { id },
+    let name = node_name(&api.router.latest.get().state, node);
+    let description = result.err().map(|reason| format!("The machine of {name} was not switched off: {reason}"));
+    set_fault(api, format!("power off of {name}"), description).await;
+}
+
+fn has_fault(state: &State, id: &str) -> bool {
+    state.health_faults().iter().any(|known| known.id == id)
+}
+
+/// Raises the fault or, without a description, removes it.
+async fn set_fault(api: &ClientApi, id: String, description: Option<String>) {
+    let command = match (description, has_fault(&api.router.latest.get().state, &id)) {
+        (Some(description), false) => ClusterCommand::AddHealthFault(HealthFault {
+            id,
+            description,
+            provider: CHECK_NAME.into(),
+            ..HealthFault::default()
+        }),
+        (None, true) => ClusterCommand::RemoveHealthFault { id },
         _ => return,
     };
     // If this fails, the next attempt reports again.

@@ -64,8 +64,8 @@ async fn switch_off_and_on(api: &ClientApi, node: NodeId, agent: &FenceAgent) ->
     off.await.and(agent.power_on().await)?;
     let switched_on = boot_time();
     loop {
-        match api.contacts.uptime(node).filter(|(heard_at, _)| *heard_at > switched_on) {
-            Some((heard_at, uptime)) if uptime.0 <= heard_at.since_ns(began) => return Ok(()),
+        match api.contacts.latest_heartbeat(node).filter(|heartbeat| heartbeat.arrived_at > switched_on) {
+            Some(heartbeat) if heartbeat.uptime.0 <= heartbeat.arrived_at.since_ns(began) => return Ok(()),
             Some(_) => return Err(FenceError::NotRebooted),
             None => sleep(POLL_INTERVAL).await,
         }

@@ -100,9 +100,11 @@ fn of_host(state: &State, node: &NodeConfig, host: &HostInfo) -> Vec<Finding> {
     }
     found.extend(match &host.watchdog {
         WatchdogStatus::Armed(_) if state.config().cluster.watchdog_timeout_s > 0 && !state.is_fenced(node.id) => {
-            let text = "the watchdog ends no wait, because a hypervisor can pause it with this virtual machine; use a \
-                        power agent, or declare that no node is ever paused";
-            Some(finding(Error, &node.name, CHECK, text, &format!("quorate cluster set {NEVER_PAUSED_PROPERTY}=1")))
+            let text = format!(
+                "the watchdog ends no wait, because a hypervisor can pause it with this virtual machine; use a power \
+                 agent, or set {NEVER_PAUSED_PROPERTY}=1 if nothing ever pauses a node"
+            );
+            Some(finding(Error, &node.name, CHECK, text, "quorate node power-agent --help"))
         }
         WatchdogStatus::Armed(times) => {
             let text = format!("the watchdog is armed with a timeout of {} s", times.timeout_s);

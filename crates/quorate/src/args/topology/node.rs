@@ -138,19 +138,18 @@ pub(crate) enum NodeCommand {
     },
     /// Confirm that a node's machine is powered off
     ///
-    /// If a resource's `terminate` failed on a node whose service has since exited, part of the resource may still be
-    /// running there, so its group does not start anywhere until that node rejoins. This command starts the group now.
-    /// It does not verify that the machine is off: power it off first.
+    /// Scripts, agents and whatever else can outlive a lease wait for a node that has not confirmed their stop. This
+    /// command starts them now. It is refused while the node answers, but silence proves nothing: power the machine off
+    /// first.
     ConfirmOff {
         /// Name or ID
         node: String,
     },
     /// Set the fence agent that powers off an unresponsive node
     ///
-    /// This is optional, because an isolated node stops its own resources. When the other nodes would otherwise have to
-    /// wait a long time, such as after a failed `terminate`, the leader powers the machine off with this program from
-    /// the fence-agents package, verifies that it is off, and starts its groups elsewhere. Install the package on every
-    /// node. The options are stored encrypted.
+    /// Scripts, agents and whatever else can outlive a lease need this, or a watchdog, to leave a dead node by themselves.
+    /// The leader powers the machine off with this program from the fence-agents package, verifies that it is off, and
+    /// starts its groups elsewhere. Install the package on every node. The options are stored encrypted.
     PowerAgent {
         /// Name or ID
         node: String,

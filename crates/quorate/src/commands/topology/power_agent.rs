@@ -27,5 +27,9 @@ pub(super) async fn set(
     if test && !session.describe_if_planning(format!("{agent} switches {node} off and on again.")) {
         return Ok(client.set_tested_power_agent(node, agent, options, timeout).await?);
     }
-    Ok(client.set_power_agent(node, agent, options, timeout).await?)
+    client.set_power_agent(node, agent, options, timeout).await?;
+    if !session.global.plan {
+        super::quorum::print_validation_warnings(session, service::POWER_AGENT_CHECK).await;
+    }
+    Ok(())
 }

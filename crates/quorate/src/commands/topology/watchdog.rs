@@ -22,7 +22,7 @@ pub(super) async fn turn_on(session: &Session<'_>, seconds: u32) -> Result<Outco
             Vec::from_iter(findings.iter().filter(|it| it.check == HYPERVISOR_CHECK).map(|it| it.node.as_str()));
         if !virtual_nodes.is_empty() {
             session.output.warn(&format!(
-                "If a hypervisor pauses {}, the watchdog is paused too, and two nodes may use one disk; a power agent is safe there",
+                "A hypervisor can pause {} with its watchdog, which therefore ends no wait: quorate node power-agent --help",
                 virtual_nodes.join(" or ")
             ));
         }
