@@ -1,7 +1,7 @@
 //! Cleans up after earlier incarnations of a node. The service calls this before it joins, to kill any hosts, guards
 //! and applications still on its machine (leases 10).
 
-use crate::monitor::termination_record::read_records;
+use crate::monitor::termination_record::{read_records, record_path};
 use crate::network::addresses::gate_name;
 use crate::process::cgroup::{Cgroup, JOURNAL};
 use crate::process::sweep::EnvMarker;
@@ -120,6 +120,12 @@ fn has_running_host(hosts: &[i32]) -> io::Result<bool> {
 /// Returns whether something is left that only `terminate` can stop. Records that cannot be read count.
 fn need_terminate(state_dir: &Path) -> bool {
     !read_records(state_dir).is_ok_and(|records| records.is_empty())
+}
+
+/// Returns the name of a resource for whose `terminate` other nodes would wait, and the file that records that.
+pub fn awaited_resource(state_dir: &Path) -> io::Result<Option<(String, PathBuf)>> {
+    let awaited = read_records(state_dir)?.into_values().find(|record| record.start.blocks_failover());
+    Ok(awaited.map(|record| (record.start.resource_name.clone(), record_path(state_dir, record.start.resource))))
 }
 
 /// Kills what has run under a lease, without waiting for it. A `terminate` runs outside those cgroups, and continues.

@@ -16,6 +16,7 @@ while read -r line; do
 done
 [ -n "$knows" ] || { echo "ERROR: Failed: login refused" >&2; exit 1; }
 echo "$action" >>"$machine.actions"
+[ "$action" = on ] && exit 0
 pids=$(printf '%s\n' "$machine/" | grep -lsFf - /proc/[0-9]*/cmdline | cut -d/ -f3)
 [ "$action" = off ] && { kill -KILL $pids; exit 0; }
 if [ -n "$pids" ]; then exit 0; else exit 2; fi
@@ -36,6 +37,7 @@ fn services(dir: &Path) -> Services {
     let programs = dir.join("programs");
     std::fs::create_dir(&programs).unwrap();
     write_script(&programs.join("fence_virsh"), AGENT);
+    write_script(&programs.join("fence_plug"), AGENT);
     write_script(&programs.join("fence_cable"), CABLE);
     write_script(&programs.join("script"), "#!/bin/sh\nexit 0\n");
     let mut services = bootstrap_with_short_lease(dir, 3);
@@ -93,8 +95,7 @@ fn silent_node_is_fenced_and_group_fails_over() {
         (web["state"] == "Online" && web["owner"] != "n3").then_some(())
     });
     let actions = std::fs::read_to_string(machine.with_extension("actions")).unwrap();
-    // The leader retries if the lease expires while the agent is running.
-    assert!(!actions.is_empty() && actions.replace("off\nstatus\n", "").is_empty(), "{actions}");
+    assert!(actions.contains("off\nstatus\n") && !actions.contains("on\n"), "{actions}");
     let events = services.json(1, &["events", "--for", "Web"]).to_string();
     assert!(events.contains("the machine of n3 was switched off"), "{events}");
 }
@@ -132,4 +133,60 @@ fn unknown_agent_counts_only_if_the_machine_has_booted_after_its_test() {
     let tested = refusal(&["--test"]);
     assert!(tested.contains("running all the time"), "{tested}");
     assert!(!services.json(1, &["resource", "list"]).to_string().contains("Power of n3"));
+}
+
+#[test]
+fn unknown_agent_that_has_switched_its_machine_off_counts() {
+    let Some(()) = lab::root_or_skip("give a node a new boot clock") else { return };
+    let dir = tempfile::tempdir().unwrap();
+    let mut services = services(dir.path());
+    let (machine, booted) = (services.files(3), dir.path().join("booted"));
+    let unshare = "unshare --time --kill-child --boottime -$(cut -d. -f1 /proc/uptime)";
+    write_script(&booted, &format!("#!/bin/sh\nexec {unshare} {} \"$@\"\n", services.program.display()));
+    services.node(3).program = booted;
+    services.json(1, &["node", "drain", "n3"]);
+    std::thread::scope(|scope| {
+        scope.spawn(|| {
+            let actions = || std::fs::read_to_string(machine.with_extension("actions")).unwrap_or_default();
+            wait_until("it is switched on", DEADLINE, || actions().ends_with("on\n").then_some(()));
+            services.nodes[2].start();
+        });
+        let option = format!("machine={}", machine.display());
+        services.json(1, &["node", "power-agent", "n3", "fence_plug", &option, "password=secret", "--test"]);
+    });
+    let stored = services.text(1, &["resource", "properties", "Power of n3", "--private"]);
+    assert!(stored.lines().any(|line| line.contains("TestedAgent") && line.contains("fence_plug")), "{stored}");
+}
+
+#[test]
+fn agent_that_calls_a_running_node_off_ends_no_wait() {
+    let dir = tempfile::tempdir().unwrap();
+    let mut services = services(dir.path());
+    let spare = format!("machine={}", dir.path().join("spare").display());
+    let set = services.run(1, &["node", "power-agent", "n3", "fence_virsh", &spare, "password=secret"]);
+    assert!(crate::support::stderr(&set).contains("another machine"), "{set:?}");
+    let wait_for_fault = |services: &Services, text: &str| {
+        wait_until(text, DEADLINE, || services.try_json(1, &["health", "list"])?.to_string().find(text));
+    };
+    wait_for_fault(&services, "The power agent of n3 ends no wait");
+    run_slow_script_on_n3(&services, dir.path());
+    services.node(3).kill_all();
+    wait_for_fault(&services, "has called the machine off while the node was answering");
+    let explained = || Some(services.text(1, &["explain", "Web"])).filter(|text| text.contains("confirm-off n3"));
+    wait_until("the group waits", DEADLINE, explained);
+}
+
+#[test]
+fn node_is_not_reset_while_its_script_may_be_running() {
+    let dir = tempfile::tempdir().unwrap();
+    let mut services = services(dir.path());
+    run_slow_script_on_n3(&services, dir.path());
+    write_script(&dir.path().join("programs/script"), "#!/bin/sh\n[ $1 != terminate ]\n");
+    services.node(3).kill_all();
+    let settings = services.files(3).join("node.toml");
+    let reset = || crate::support::run(&["node", "reset", "--force", "--settings", settings.to_str().unwrap()]);
+    let refused = crate::support::stderr(&reset());
+    assert!(refused.contains("may still be running here") && settings.exists(), "{refused}");
+    std::fs::remove_file(refused.split_once("rm ").unwrap().1.trim()).unwrap();
+    assert!(reset().status.success() && !settings.exists());
 }

@@ -32,7 +32,7 @@ impl TerminationRecord {
     }
 }
 
-pub(super) fn record_path(state_dir: &Path, resource: ResourceId) -> PathBuf {
+pub(crate) fn record_path(state_dir: &Path, resource: ResourceId) -> PathBuf {
     state_dir.join(DIRECTORY).join(resource.to_string())
 }
 

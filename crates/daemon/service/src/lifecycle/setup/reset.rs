@@ -2,7 +2,8 @@
 
 use crate::settings::Settings;
 use crate::system::clock::wall_time;
-use model::{Refusal, Win32Code};
+use model::{Refusal, Win32Code, shell_word};
+use resource_host::leftovers;
 use std::fs::File;
 use std::io::{ErrorKind, Result};
 use std::path::{Path, PathBuf};
@@ -19,7 +20,8 @@ pub struct ResetOutcome {
 }
 
 /// Kills the leftovers of earlier incarnations and removes the node's settings and state. The state directory comes
-/// from the settings, or else from `state_dir`. Refused while the node's service is running.
+/// from the settings, or else from `state_dir`. Refused while the node's service is running, or a resource that
+/// only `terminate` stops may be.
 ///
 /// The settings are removed first: a new node refuses state without settings, whereas settings without state would be a
 /// voter that has forgotten what it acknowledged.
@@ -40,7 +42,14 @@ pub fn reset(settings_file: &Path, state_dir: &Path) -> std::result::Result<Rese
         let message = format!("The service of node {} is running: stop it first", node_name.as_deref().unwrap_or("?"));
         return Err(Refusal::new(Win32Code::ERROR_CLUSTER_NODE_UP, message).next("systemctl stop quorate"));
     };
-    resource_host::leftovers::clean_up(state_dir).map_err(|error| failed(std::io::Error::other(error)))?;
+    leftovers::wait_for_release(state_dir).map_err(failed)?;
+    leftovers::clean_up(state_dir).map_err(|error| failed(std::io::Error::other(error)))?;
+    // Afterwards this machine no longer answers as the node, and the others could take it for off.
+    if let Some((name, record)) = leftovers::awaited_resource(state_dir).map_err(failed)? {
+        let message = format!("Resource {name} may still be running here: stop it by hand, and then remove its record");
+        let next = format!("rm {}", shell_word(&record.to_string_lossy()));
+        return Err(Refusal::new(Win32Code::ERROR_CLUSTER_EVICT_WITHOUT_CLEANUP, message).next(next));
+    }
     systemd::unbind_all(state_dir).map_err(|error| failed(std::io::Error::other(error)))?;
     if let Some(settings) = &settings {
         // Best effort: stale names in the hosts file do not keep the machine from joining another cluster.
