@@ -51,8 +51,8 @@ upgrade_with() {
     expect_steps "install restart restart raise_level"
     on n2 "$@" || wrong "n2 is not upgraded"
     on n1 quorate cluster maintenance on
-    expect_steps "restart restart raise_level"
-    [[ $plan == *"in maintenance mode"* ]] || wrong "the plan does not warn of maintenance mode: $plan"
+    expect_steps "resolve restart restart raise_level"
+    [[ $plan == *"end maintenance mode"* ]] || wrong "the plan does not warn of maintenance mode: $plan"
     on n1 quorate cluster maintenance off
     kill $client
     sort "$logs/requests" | uniq --count

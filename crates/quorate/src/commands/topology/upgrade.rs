@@ -3,8 +3,8 @@
 use crate::commands::Session;
 use crate::exit_status::Failure;
 use crate::outcome::Outcome;
-use crate::render;
 use crate::view::{ClusterView, UpgradePlanView};
+use crate::{render, shell};
 use api::keys::MAINTENANCE_MODE;
 use client::{Client, Object, PropertyScope};
 use model::Refusal;
@@ -31,9 +31,11 @@ pub(crate) async fn plan(client: &Client) -> Result<Outcome, Failure> {
     }
     let properties = client.properties(Object::Cluster, PropertyScope::Common).await?;
     let all_in_maintenance = properties.iter().any(|it| it.name == MAINTENANCE_MODE && it.value != it.default_value);
-    if groups.iter().any(|group| (all_in_maintenance || group.maintenance) && drained.contains(&group.owner)) {
-        view.warnings.push("the restarts also move groups that are in maintenance mode".into());
-    }
+    let moved = Vec::from_iter(groups.iter().filter(|group| drained.contains(&group.owner)));
+    let in_maintenance = moved.iter().filter(|group| group.maintenance);
+    let mut ends = Vec::from_iter(in_maintenance.map(|it| shell::quorate(&["group", "maintenance", &it.name, "off"])));
+    ends.extend((all_in_maintenance && !moved.is_empty()).then(|| "quorate cluster maintenance off".into()));
+    view.begin_with_end_of_maintenance(ends);
     Ok(Outcome::new(view, |view, _| render::upgrade_plan(view)))
 }
 

@@ -129,6 +129,14 @@ impl UpgradePlanView {
         drains.filter_map(|step| step.node.clone()).collect()
     }
 
+    pub(crate) fn begin_with_end_of_maintenance(&mut self, commands: Vec<String>) {
+        if !commands.is_empty() {
+            let text =
+                "Stop what you have started by hand, or a drain starts a second copy. Then end maintenance mode:";
+            self.steps.insert(0, UpgradeStepView { action: Action::Resolve, node: None, text: text.into(), commands });
+        }
+    }
+
     fn add(&mut self, action: Action, node: Option<&str>, text: String, commands: &[&str]) {
         let commands = commands.iter().filter(|it| !it.is_empty()).map(|it| (*it).to_owned()).collect();
         self.steps.push(UpgradeStepView { action, node: node.map(str::to_owned), text, commands });
