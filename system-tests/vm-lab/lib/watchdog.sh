@@ -15,12 +15,11 @@ enable_watchdogs() {
     on n2 grep -qx active /sys/class/watchdog/watchdog0/state
 }
 
-# Lets a script on n2 start an exclusive service that only the script or a reset can stop.
+# Lets a script on n2 start a service that only the script or a reset can stop.
 start_external_service() {
     enable_watchdogs
     on n1 quorate group move Front n2
-    on n1 quorate resource create external --group Front --type "Generic Script" ScriptFilepath=/opt/lab/external-service \
-        Leftover=exclusive
+    on n1 quorate resource create external --group Front --type "Generic Script" ScriptFilepath=/opt/lab/external-service
     on n1 quorate group online Front
     await_report n2 external
 }
