@@ -92,6 +92,12 @@ pub enum Input {
     },
     /// A host's release message, with a verified signature (leases 9).
     ProposeReleased(Released),
+    /// A power agent has switched the node's machine off. `incarnation` and `index` are from a state before it began.
+    PoweredOff {
+        node: NodeId,
+        incarnation: Option<Incarnation>,
+        index: u64,
+    },
     /// Voters that do not acknowledge this leader's rounds, although they may still replicate its log (witness 1).
     Unresponsive(Vec<NodeId>),
     /// The snapshot requested by [`crate::Effects::snapshot`] is on disk.

@@ -340,6 +340,7 @@ impl Node {
                 }
             }
             Input::ProposeReleased(released) => self.proposals.push(released_command(released)),
+            Input::PoweredOff { node, incarnation, index } => self.handle_powered_off(now, node, incarnation, index),
             Input::Unresponsive(voters) => self.consensus.set_unresponsive(voters),
             Input::SnapshotTaken(snapshot) => self.finish_snapshot(snapshot),
             Input::SnapshotFailed(error) => self.abandon_snapshot(now, error),
@@ -347,11 +348,7 @@ impl Node {
                 let digest = Digest { version: store_proto::snapshot::digest_version(&self.version), parts };
                 self.report_digest(index, digest);
             }
-            Input::SnapshotSent { to, arrived } => {
-                if let Some(peer) = self.voter_of(to) {
-                    self.consensus.report_snapshot(peer, arrived);
-                }
-            }
+            Input::SnapshotSent { to, arrived } => self.handle_snapshot_sent(to, arrived),
             Input::Stop(request) => self.request_stop(now.boot, request),
             Input::Links(links) => self.stop.links = links,
             Input::HostFinished(released) => self.handle_host_finished(now.boot, released),
@@ -447,6 +444,12 @@ impl Node {
     fn report_digest(&mut self, index: u64, digest: Digest) {
         let (node, incarnation) = (self.me.node, self.incarnation);
         self.proposals.push(MemberCommand::Digest { node, incarnation, index, digest }.into());
+    }
+
+    fn handle_snapshot_sent(&mut self, to: NodeId, arrived: bool) {
+        if let Some(peer) = self.voter_of(to) {
+            self.consensus.report_snapshot(peer, arrived);
+        }
     }
 
     fn handle_link_down(&mut self, node: NodeId) {

@@ -83,6 +83,7 @@ pub(crate) enum Event {
         leader: NodeId,
         node: NodeId,
         incarnation: Option<Incarnation>,
+        index: u64,
     },
     /// Periodic check of the invariants that no other event triggers.
     Audit,

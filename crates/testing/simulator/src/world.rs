@@ -330,7 +330,7 @@ impl World {
                 }
             }
             Event::Thaw { node } => self.thaw(node),
-            Event::Fenced { leader, node, incarnation: fenced } => self.report_fenced(leader, node, fenced),
+            Event::Fenced { leader, node, incarnation: it, index } => self.report_fenced(leader, node, it, index),
             Event::Client { client, what } => self.handle_client(client, what),
             Event::Operator => self.step_operator(),
             Event::Witness(event) => self.handle_witness(event),

@@ -7,7 +7,7 @@ use crate::host::{HostCommand, HostEvent};
 use crate::injected_faults::injected;
 use crate::input::Now;
 use cluster_state::command::{LeftoverReport, MemberCommand};
-use model::{BootTime, ClusterTime, NodeId, ResourceId};
+use model::{BootTime, ClusterTime, Incarnation, NodeId, ResourceId};
 use std::collections::{BTreeMap, BTreeSet};
 
 /// Interval for repeating a report that has not been applied yet.
@@ -31,6 +31,19 @@ pub(super) struct LostNodes {
 }
 
 impl Node {
+    /// Without an incarnation, `apply` cannot tell whether the machine has been switched on and lost again meanwhile. Only
+    /// a leader that has applied all earlier terms can (leases 23). Otherwise the fencing is repeated.
+    pub(super) fn handle_powered_off(&mut self, now: Now, node: NodeId, incarnation: Option<Incarnation>, index: u64) {
+        let command = MemberCommand::PoweredOff { node, incarnation }.into();
+        let stayed_down =
+            self.state.node_runtime(node).is_some_and(|it| it.incarnation.is_none() && it.removed_at_index <= index);
+        if incarnation.is_some() {
+            self.proposals.push(command);
+        } else if stayed_down && self.is_leader() && self.applied_term == self.status.term {
+            self.propose_own(now, command);
+        }
+    }
+
     pub(super) fn handle_heard_from_down(&mut self, now: BootTime, node: NodeId, is_probe: bool) {
         let before = self.lost.heard_at.insert(node, now);
         // A machine that wakes up may have just answered ARP requests, and only those who asked have seen that.

@@ -98,3 +98,19 @@ fn destruction_takes_effect_during_another_stop() {
     send(&mut fixture, Input::HostFinished(released(3)));
     assert_eq!(progress(&fixture), (1, Some(StopCause::Destruction)));
 }
+
+#[test]
+fn power_off_counts_only_if_the_node_has_been_down_since_it_began() {
+    let mut fixture = running();
+    let while_up = fixture.nodes[0].state().index();
+    fixture.last_is_reachable = false;
+    fixture.nodes[0].handle(fixture.now, Input::ProposeReleased(released(3)));
+    fixture.advance(5_000);
+    assert!(!fixture.is_up(3));
+    let while_down = fixture.nodes[0].state().index();
+    for (index, is_proposed) in [(while_up, false), (while_down, true)] {
+        fixture.nodes[0].handle(fixture.now, Input::PoweredOff { node: NodeId(3), incarnation: None, index });
+        let written = fixture.nodes[0].effects(fixture.now).persist;
+        assert_eq!(written.iter().any(|batch| !batch.entries.is_empty()), is_proposed);
+    }
+}

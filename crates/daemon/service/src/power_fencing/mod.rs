@@ -72,7 +72,7 @@ pub async fn watch(api: ClientApi) {
                 continue;
             };
             let agent = if audit::has_failed(state, node) { Err(FenceError::FailedAudit) } else { agent };
-            let task = tokio::spawn(fence_node(api.clone(), node, state.live_incarnation(node), agent));
+            let task = tokio::spawn(fence_node(api.clone(), node, state.live_incarnation(node), state.index(), agent));
             attempts.insert(node, (now, task));
         }
     }
@@ -102,6 +102,7 @@ async fn fence_node(
     api: ClientApi,
     node: NodeId,
     incarnation: Option<Incarnation>,
+    index: u64,
     agent: Result<FenceAgent, FenceError>,
 ) {
     tracing::warn!(%node, "node {node} is silent: its power agent is switching its machine off");
@@ -112,7 +113,7 @@ async fn fence_node(
     match &result {
         Ok(()) => {
             tracing::info!(%node, "the machine of node {node} is off");
-            api.router.events.input(Input::Proposal(MemberCommand::PoweredOff { node, incarnation }.into()));
+            api.router.events.input(Input::PoweredOff { node, incarnation, index });
         }
         Err(reason) => {
             tracing::error!(%node, "the machine of node {node} was not switched off: {reason}");

@@ -5,7 +5,6 @@ use crate::canary::Canary;
 use crate::event::Event;
 use crate::machine::clock::MS;
 use crate::world::World;
-use cluster_state::command::MemberCommand;
 use model::{Incarnation, NodeId};
 use node::Input;
 
@@ -17,20 +16,21 @@ impl World {
         };
         let leader = self.computers.keys().find(leads).copied();
         let incarnation = leader.and_then(|leader| self.incarnation_known_to(leader, node));
+        let index = leader.and_then(|leader| self.service(leader)).map_or(0, |service| service.node.state().index());
         self.lose_power(node);
         if let Some(leader) = leader {
             let at = self.now + self.random.between(10, 4_000) * MS;
-            self.schedule(at, Event::Fenced { leader, node, incarnation });
+            self.schedule(at, Event::Fenced { leader, node, incarnation, index });
         }
     }
 
-    pub(crate) fn report_fenced(&mut self, leader: NodeId, node: NodeId, incarnation: Option<Incarnation>) {
+    pub(crate) fn report_fenced(&mut self, leader: NodeId, node: NodeId, incarnation: Option<Incarnation>, index: u64) {
         let incarnation = if self.canary == Canary::AcceptStaleFencingReport {
             self.incarnation_known_to(leader, node)
         } else {
             incarnation
         };
-        self.feed(leader, Input::Proposal(MemberCommand::PoweredOff { node, incarnation }.into()));
+        self.feed(leader, Input::PoweredOff { node, incarnation, index });
     }
 
     fn incarnation_known_to(&self, leader: NodeId, node: NodeId) -> Option<Incarnation> {
