@@ -92,6 +92,11 @@ pub enum Input {
     },
     /// A host's release message, with a verified signature (leases 9).
     ProposeReleased(Released),
+    /// This service has started the node's power agent, or that agent has ended.
+    PoweringOff {
+        node: NodeId,
+        is_running: bool,
+    },
     /// A power agent has switched the node's machine off. `incarnation` and `index` are from a state before it began.
     PoweredOff {
         node: NodeId,

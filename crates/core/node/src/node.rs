@@ -340,6 +340,7 @@ impl Node {
                 }
             }
             Input::ProposeReleased(released) => self.proposals.push(released_command(released)),
+            Input::PoweringOff { node, is_running } => self.lost.track_power_agent(node, is_running),
             Input::PoweredOff { node, incarnation, index } => self.handle_powered_off(now, node, incarnation, index),
             Input::Unresponsive(voters) => self.consensus.set_unresponsive(voters),
             Input::SnapshotTaken(snapshot) => self.finish_snapshot(snapshot),

@@ -28,6 +28,22 @@ pub(super) struct LostNodes {
     /// What is left of this node's earlier incarnations, once its host has tried to terminate them.
     unterminated: Option<BTreeSet<ResourceId>>,
     report_at: BootTime,
+    powering_off: BTreeSet<NodeId>,
+}
+
+impl LostNodes {
+    pub(super) fn track_power_agent(&mut self, node: NodeId, is_running: bool) {
+        if is_running {
+            self.powering_off.insert(node)
+        } else {
+            self.powering_off.remove(&node)
+        };
+    }
+
+    /// Such a node must not join, or it would get groups just before it is switched off.
+    pub(super) fn is_being_powered_off(&self, node: NodeId) -> bool {
+        self.powering_off.contains(&node)
+    }
 }
 
 impl Node {

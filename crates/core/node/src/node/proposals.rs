@@ -160,7 +160,7 @@ impl Node {
             // Drop the join of a lagging node. It retries, and is admitted once it keeps up (leases 19).
             let is_premature = match &command {
                 LogCommand::Member(MemberCommand::Join { node, .. } | MemberCommand::Rejoin(Rejoin { node, .. })) => {
-                    !self.lag.keeps_up(*node)
+                    !self.lag.keeps_up(*node) || self.lost.is_being_powered_off(*node)
                 }
                 _ => false,
             };

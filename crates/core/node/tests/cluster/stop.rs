@@ -114,3 +114,15 @@ fn power_off_counts_only_if_the_node_has_been_down_since_it_began() {
         assert_eq!(written.iter().any(|batch| !batch.entries.is_empty()), is_proposed);
     }
 }
+
+#[test]
+fn node_joins_only_after_its_power_agent_has_ended() {
+    let mut fixture = Fixture::new();
+    fixture.nodes[0].handle(fixture.now, Input::PoweringOff { node: NodeId(3), is_running: true });
+    (1..=3).for_each(|node| fixture.make_host_ready(node));
+    fixture.advance(3_000);
+    assert!(fixture.is_up(2) && !fixture.is_up(3));
+    fixture.nodes[0].handle(fixture.now, Input::PoweringOff { node: NodeId(3), is_running: false });
+    fixture.advance(3_000);
+    assert!(fixture.is_up(3));
+}
