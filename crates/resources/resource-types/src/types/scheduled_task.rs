@@ -31,6 +31,8 @@ struct ScheduledTask {
     argv: Vec<String>,
     settings: ProcessSettings,
     schedule: Option<Schedule>,
+    /// This node's zone, if the task had none. Each report repeats it, because the cluster may not have stored it yet.
+    first_zone: Option<String>,
     due: Option<ZonedDateTime>,
     /// The current run. It is kept here, because the host may drop the future of `watch_failure` at any time.
     run: Option<Run>,
@@ -72,23 +74,21 @@ impl Run {
     }
 }
 
-/// Returns the time zone of the schedule. It must not depend on the node, or a task that moves west runs again.
-fn zone_of(context: &Context) -> Result<String, ConfigError> {
-    let mut stored = [TIME_ZONE, FIRST_TIME_ZONE].into_iter().map(|name| context.start.text(name).trim());
-    if let Some(zone) = stored.find(|zone| !zone.is_empty()) {
-        return Ok(zone.to_owned());
-    }
-    let zone = local_zone()?;
-    context.record_properties(vec![(FIRST_TIME_ZONE, Value::Sz(zone.as_str().into()))]);
-    Ok(zone)
-}
-
 impl ScheduledTask {
+    /// Returns the time zone of the schedule. It must not depend on the node, or a task that moves west runs again.
+    fn zone(&mut self, context: &Context) -> Result<String, ConfigError> {
+        let mut stored = [TIME_ZONE, FIRST_TIME_ZONE].into_iter().map(|name| context.start.text(name).trim());
+        match stored.find(|zone| !zone.is_empty()) {
+            Some(zone) => Ok(zone.to_owned()),
+            None => Ok(self.first_zone.insert(local_zone()?).clone()),
+        }
+    }
+
     fn read_properties(&mut self, context: &Context) -> Result<(), ConfigError> {
         self.settings = ProcessSettings::read(context)?;
         let argv = self.settings.argv(context.start.text("CommandLine"));
         self.argv = argv.map_err(|source| ConfigError::CommandLine { property: "CommandLine", source })?;
-        self.schedule = Some(Schedule::parse(context.start.text(SCHEDULE), &zone_of(context)?)?);
+        self.schedule = Some(Schedule::parse(context.start.text(SCHEDULE), &self.zone(context)?)?);
         self.results = context.start.list(LAST_RESULTS).to_vec();
         Ok(())
     }
@@ -132,10 +132,9 @@ impl ScheduledTask {
             None | Some(SUCCEEDED) => StatusUpdate::healthy(text),
             Some(why) => StatusUpdate::problem(Win32Code::ERROR_PROCESS_ABORTED, format!("its last run {why}; {text}")),
         };
-        context.update_status(&StatusUpdate {
-            properties: vec![(LAST_RESULTS, Value::MultiSz(self.results.clone()))],
-            ..status
-        });
+        let mut properties = vec![(LAST_RESULTS, Value::MultiSz(self.results.clone()))];
+        properties.extend(self.first_zone.clone().map(|zone| (FIRST_TIME_ZONE, Value::Sz(zone))));
+        context.update_status(&StatusUpdate { properties, ..status });
     }
 
     /// Never returns: a failed run does not fail the resource.
