@@ -106,12 +106,7 @@ impl State {
         let mut required = self.members_of(copy).filter(|member| is_required(member.config)).peekable();
         !copy.deleting
             && required.peek().is_some()
-            && required.all(|member| {
-                member.desired_online
-                    && member.runtime.state == ResourceState::Online
-                    && member.runtime.hold.is_none()
-                    && member.config.dependencies.satisfied(provides)
-            })
+            && required.all(|it| self.stays_online(it.config.id) && it.config.dependencies.satisfied(provides))
     }
 
     fn stays_online(&self, id: ResourceId) -> bool {

@@ -43,9 +43,9 @@ impl State {
         }
         let may_be_replaced = |id| {
             let resource = self.resource(id);
-            let has_stopped = resource.is_unhealthy || resource.recovery == Recovery::AfterMaintenance;
-            let was_stopped = resource.attempt.0 > 0 && !self.desired_online(id);
-            is_owner_silent || has_stopped || was_stopped
+            let has_failed = resource.is_unhealthy || resource.recovery == Recovery::AfterMaintenance;
+            let was_taken_offline = resource.attempt.0 > 0 && !self.desired_online(id);
+            is_owner_silent || has_failed || was_taken_offline
         };
         let wait = LeftoverWait { node: self.group(group).owner, until: None, cause: LeftoverCause::Maintenance };
         self.parts_in_maintenance(group, wait.node).any(may_be_replaced).then_some(wait)
