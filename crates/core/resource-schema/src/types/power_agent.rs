@@ -14,6 +14,7 @@ pub const TYPE: BuiltInType = BuiltInType {
             "Options",
             "the program's options as NAME=VALUE, one per line; `quorate node power-agent` stores them encrypted",
         ),
+        text(SEEN_ON, "a digest of the settings with which the agent has said that its running node is on").read_only(),
         text(TESTED_AGENT, "the same as Agent, if a test has shown that this program switches the machine off"),
     ],
     ..BuiltInType::new(POWER_AGENT, "power-agent", SAFEGUARDS)
@@ -32,6 +33,7 @@ const SAFEGUARDS: Safeguards = Safeguards {
 
 pub const POWER_AGENT: &str = "Power Agent";
 
+pub const SEEN_ON: &str = "SeenOn";
 pub const TESTED_AGENT: &str = "TestedAgent";
 
 /// Agents of `fence-agents` 4.12 whose `off` and `status` go to a power switch or a hypervisor, without `fence_`.

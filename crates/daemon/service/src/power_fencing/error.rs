@@ -22,8 +22,8 @@ pub(super) enum FenceError {
     StillOn,
     #[error("the agent says that the machine is off, but the node answers: the options name another machine")]
     WrongMachine,
-    #[error("the agent has called the machine off while the node was answering")]
-    FailedAudit,
+    #[error("the agent says that the machine is off already, and has never called it on: the options may name another")]
+    NeverOn,
     #[error("{0} is not known to switch a machine off, and has not been tested")]
     Untested(String),
     #[error("the node was not back within {} s", AGENT_TIMEOUT.as_secs())]

@@ -4,10 +4,11 @@ use super::error::FenceError;
 use crate::system::subprocess::program;
 use crate::vault::Vault;
 use cluster_state::State;
-use model::NodeId;
 use model::level::Feature;
+use model::{NodeId, ResourceId};
 use os::ProgramError;
-use resource_schema::types::power_agent::{check_agent_options, check_power_agent};
+use resource_schema::types::power_agent::{SEEN_ON, check_agent_options, check_power_agent};
+use ring::digest::{SHA256, digest};
 
 /// Exit status of the `status` action for a machine that is off.
 const EXIT_STATUS_OFF: i32 = 2;
@@ -15,10 +16,11 @@ const EXIT_STATUS_OFF: i32 = 2;
 const PUBLIC_OPTIONS: &[&str] = &["ip", "ipaddr", "ipport", "plug", "port", "lanplus", "ssl", "ssl_insecure"];
 
 /// The fence agent of one node, with its options.
-#[derive(Clone, PartialEq, Eq)]
 pub(super) struct FenceAgent {
     program: String,
     options: String,
+    /// It has called its node on while that was running.
+    pub(super) has_said_on: bool,
 }
 
 pub(super) enum PowerState {
@@ -26,24 +28,37 @@ pub(super) enum PowerState {
     Off,
 }
 
+pub(super) fn needs_evidence(state: &State) -> bool {
+    state.version().supports(Feature::StopProof)
+}
+
+/// Returns a digest of what decides which machine the agent reaches. Encrypted options stay so.
+pub(super) fn fingerprint(state: &State, resource: ResourceId) -> String {
+    let settings = ["Agent", "Node", "Options"].map(|name| state.private_sz(resource, name).unwrap_or_default());
+    hex::encode(&digest(&SHA256, settings.join("\0").as_bytes()).as_ref()[..8])
+}
+
 impl FenceAgent {
     /// Returns the node's agent, or `None` if it has none configured.
     pub(super) fn for_node(vault: &Vault, state: &State, node: NodeId) -> Option<Result<FenceAgent, FenceError>> {
-        let resource = state.power_agent_of(node)?;
+        Some(FenceAgent::of_resource(vault, state, state.power_agent_of(node)?))
+    }
+
+    pub(super) fn of_resource(vault: &Vault, state: &State, resource: ResourceId) -> Result<FenceAgent, FenceError> {
         let text = |name: &str| state.private_sz(resource, name).unwrap_or_default();
-        let opened = vault.decrypt_text(state, resource, &text("Options"));
-        let agent = opened.map_err(FenceError::Options).and_then(|options| FenceAgent::new(text("Agent"), options));
-        Some(agent.and_then(|agent| {
-            match state.is_proven_agent(resource) || !state.version().supports(Feature::StopProof) {
-                true => Ok(agent),
-                false => Err(FenceError::Untested(agent.program)),
-            }
-        }))
+        let options = vault.decrypt_text(state, resource, &text("Options")).map_err(FenceError::Options)?;
+        let agent = FenceAgent::new(text("Agent"), options)?;
+        if needs_evidence(state) && !state.is_proven_agent(resource) {
+            return Err(FenceError::Untested(agent.program));
+        }
+        Ok(FenceAgent { has_said_on: !needs_evidence(state) || text(SEEN_ON) == fingerprint(state, resource), ..agent })
     }
 
     pub(super) fn new(program: String, options: String) -> Result<FenceAgent, FenceError> {
         let checked = check_power_agent(&program).and_then(|()| check_agent_options(&options));
-        checked.map(|()| FenceAgent { program, options }).map_err(|error| FenceError::InvalidAgent(error.into()))
+        checked
+            .map(|()| FenceAgent { program, options, has_said_on: false })
+            .map_err(|error| FenceError::InvalidAgent(error.into()))
     }
 
     pub(super) async fn power_on(&self) -> Result<(), FenceError> {

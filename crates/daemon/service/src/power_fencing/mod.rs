@@ -71,7 +71,6 @@ pub async fn watch(api: ClientApi) {
                 give_up(&api, node);
                 continue;
             };
-            let agent = if audit::has_failed(state, node) { Err(FenceError::FailedAudit) } else { agent };
             let task = tokio::spawn(fence_node(api.clone(), node, state.live_incarnation(node), state.index(), agent));
             attempts.insert(node, (now, task));
         }
@@ -106,10 +105,15 @@ async fn fence_node(
     agent: Result<FenceAgent, FenceError>,
 ) {
     tracing::warn!(%node, "node {node} is silent: its power agent is switching its machine off");
-    let timed_out = |_| Err(FenceError::TimedOut);
-    let result = timeout(AGENT_TIMEOUT, async { power_off_and_confirm(&api, node, &agent?).await })
-        .await
-        .unwrap_or_else(timed_out);
+    api.router.events.input(Input::PoweringOff { node, is_running: true });
+    let fence = async {
+        let agent = agent?;
+        if !agent.has_said_on && matches!(agent.status().await?, PowerState::Off) {
+            return Err(FenceError::NeverOn);
+        }
+        power_off_and_confirm(&api, node, &agent).await
+    };
+    let result = timeout(AGENT_TIMEOUT, fence).await.unwrap_or(Err(FenceError::TimedOut));
     match &result {
         Ok(()) => {
             tracing::info!(%node, "the machine of node {node} is off");
@@ -120,31 +124,28 @@ async fn fence_node(
             give_up(&api, node);
         }
     }
+    api.router.events.input(Input::PoweringOff { node, is_running: false });
     report(&api, node, result).await;
 }
 
 /// Records a failure as a health fault, which stays until `off` succeeds or an administrator removes it: a working
 /// `status` proves nothing about `off`.
 async fn report(api: &ClientApi, node: NodeId, result: Result<(), FenceError>) {
-    let name = node_name(&api.router.latest.get().state, node);
-    let description = result.err().map(|reason| format!("The machine of {name} was not switched off: {reason}"));
-    set_fault(api, format!("power off of {name}"), description).await;
-}
-
-fn has_fault(state: &State, id: &str) -> bool {
-    state.health_faults().iter().any(|known| known.id == id)
-}
-
-/// Raises the fault or, without a description, removes it.
-async fn set_fault(api: &ClientApi, id: String, description: Option<String>) {
-    let command = match (description, has_fault(&api.router.latest.get().state, &id)) {
-        (Some(description), false) => ClusterCommand::AddHealthFault(HealthFault {
-            id,
-            description,
-            provider: CHECK_NAME.into(),
-            ..HealthFault::default()
-        }),
-        (None, true) => ClusterCommand::RemoveHealthFault { id },
+    let published = api.router.latest.get();
+    let name = node_name(&published.state, node);
+    let id = format!("power off of {name}");
+    let is_reported = published.state.health_faults().iter().any(|known| known.id == id);
+    let command = match (result, is_reported) {
+        (Err(reason), false) => {
+            let description = format!("The machine of {name} was not switched off: {reason}");
+            ClusterCommand::AddHealthFault(HealthFault {
+                id,
+                description,
+                provider: CHECK_NAME.into(),
+                ..HealthFault::default()
+            })
+        }
+        (Ok(()), true) => ClusterCommand::RemoveHealthFault { id },
         _ => return,
     };
     // If this fails, the next attempt reports again.

@@ -87,6 +87,10 @@ fn silent_node_is_fenced_and_group_fails_over() {
     let stored = services.json(1, &["resource", "properties", "Power of n3", "--private"]).to_string();
     assert!(!stored.contains("secret") && stored.contains("fence_virsh"), "{stored}");
 
+    // The machine will be off already when the agent is asked.
+    let properties = || services.try_json(1, &["resource", "properties", "Power of n3", "--private"]);
+    let has_said_on = |row: &serde_json::Value| row["name"] == "SeenOn" && row["value"] != "";
+    wait_until("it has said on", DEADLINE, || properties()?.as_array()?.iter().any(has_said_on).then_some(()));
     run_slow_script_on_n3(&services, dir.path());
     // Without fencing, the group would wait for ten minutes.
     services.node(3).kill_all();
@@ -165,13 +169,13 @@ fn agent_that_calls_a_running_node_off_ends_no_wait() {
     let spare = format!("machine={}", dir.path().join("spare").display());
     let set = services.run(1, &["node", "power-agent", "n3", "fence_virsh", &spare, "password=secret"]);
     assert!(crate::support::stderr(&set).contains("another machine"), "{set:?}");
-    let wait_for_fault = |services: &Services, text: &str| {
-        wait_until(text, DEADLINE, || services.try_json(1, &["health", "list"])?.to_string().find(text));
+    let wait_for = |services: &Services, command: &[&str], text: &str| {
+        wait_until(text, DEADLINE, || services.try_json(1, command)?.to_string().find(text));
     };
-    wait_for_fault(&services, "The power agent of n3 ends no wait");
+    wait_for(&services, &["status"], "the options name another machine");
     run_slow_script_on_n3(&services, dir.path());
     services.node(3).kill_all();
-    wait_for_fault(&services, "has called the machine off while the node was answering");
+    wait_for(&services, &["health", "list"], "has never called it on");
     let explained = || Some(services.text(1, &["explain", "Web"])).filter(|text| text.contains("confirm-off n3"));
     wait_until("the group waits", DEADLINE, explained);
 }
