@@ -82,8 +82,8 @@ fn read_content(machine: &Machine, scanned: &mut ScannedDisk) -> Result<(), Disk
     scanned.file_systems = blkid::parse(&export, &scanned.disk);
     scanned.layout = Some(layout::read(machine, &scanned.disk, &export)?);
     let members = physical_volumes(&scanned.disk, &export);
-    // Two nodes that each reach one half could not fence each other. If LVM does not work, the start says so.
-    if !members.is_empty() && Lvm::on(&members).has_mirror().unwrap_or(false) {
+    // Two nodes that each reach one half could not fence each other.
+    if !members.is_empty() && Lvm::on(&members).has_mirror()? {
         scanned
             .obstacle
             .get_or_insert("its LVM RAID or mirror would fail with any one of its disks; mirror on the array".into());
