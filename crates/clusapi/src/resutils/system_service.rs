@@ -15,7 +15,7 @@ use rustix::process::{Pid, PidfdFlags, Signal, pidfd_open, pidfd_send_signal};
 use std::io::{Read, Write};
 use std::os::linux::net::SocketAddrExt;
 use std::os::unix::net::{SocketAddr, UnixStream};
-use systemd::{DropIn, HOLDER_VARIABLE, Lifetime, Service, Systemd, UnitError, environment};
+use systemd::{DropIn, HOLDER_VARIABLE, Lifetime, Service, Systemd, UnitError};
 
 /// Names of the drop-ins that these functions write. They last until the next boot, like anything that runs under a
 /// cluster's name.
@@ -97,10 +97,8 @@ exported! {
         let name = marshal::read_str(pszservicename)?;
         let log = Log(pfnlogevent, hresourcehandle);
         log.on_failure(network_names(&resource).and_then(|names| {
-            let text = format!("[Service]\n{}", environment(names.variables().each_ref().map(|(name, value)| (*name, value.as_str()))));
-            with_service(&name, async |service| {
-                write_drop_in(service, &DropIn { name: ENVIRONMENT_DROP_IN.into(), text }).await
-            })
+            let variables = names.variables().map(|(name, value)| (name.to_owned(), value));
+            with_service(&name, async |service| set_variables(service, &variables).await)
         }))
         .map(drop)
     }
@@ -111,10 +109,7 @@ exported! {
         hresourcehandle: isize,
     ) -> code u32 {
         let name = marshal::read_str(pszservicename)?;
-        let removed = with_service(&name, async |service| match service.remove_drop_in(Lifetime::Boot, ENVIRONMENT_DROP_IN)? {
-            true => service.systemd().reload().await,
-            false => Ok(()),
-        });
+        let removed = with_service(&name, async |service| set_variables(service, &[]).await);
         Log(pfnlogevent, hresourcehandle).on_failure(removed).map(drop)
     }
 
@@ -178,6 +173,10 @@ unsafe fn set_start_parameters(name: PCWSTR, manager: SC_HANDLE, out: *mut SC_HA
     // SAFETY: the pointer is not null.
     unsafe { out.write(handle::to_pointer(handle::insert(ServiceHandle(service)))) };
     Ok(())
+}
+
+async fn set_variables(service: &Service, variables: &[(String, String)]) -> Result<(), UnitError> {
+    if service.set_variables(ENVIRONMENT_DROP_IN, variables)? { service.systemd().reload().await } else { Ok(()) }
 }
 
 async fn write_drop_in(service: &Service, drop_in: &DropIn) -> Result<(), UnitError> {

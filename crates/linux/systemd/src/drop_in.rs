@@ -2,7 +2,6 @@
 
 use crate::UnitError;
 use os::Durability::{Durable, Volatile};
-use std::fmt::Write as _;
 use std::fs;
 use std::io::{self, ErrorKind};
 use std::path::{Path, PathBuf};
@@ -114,39 +113,9 @@ pub(crate) fn io_error(path: &Path, error: &io::Error) -> UnitError {
     }
 }
 
-/// Returns the `Environment=` lines for a `[Service]` section.
-pub fn environment<'a>(variables: impl IntoIterator<Item = (&'a str, &'a str)>) -> String {
-    variables.into_iter().fold(String::new(), |mut text, (name, value)| {
-        let _ = writeln!(text, "Environment=\"{}={}\"", quoted(name), quoted(value));
-        text
-    })
-}
-
-/// Escapes text for use within double quotes (systemd.syntax(7), "Quoting"). An unescaped `%` would start a specifier.
-fn quoted(text: &str) -> String {
-    text.chars().fold(String::new(), |mut quoted, c| {
-        match c {
-            '"' | '\\' => quoted.extend(['\\', c]),
-            '%' => quoted.push_str("%%"),
-            '\n' => quoted.push_str("\\n"),
-            c if c.is_control() => {
-                let _ = write!(quoted, "\\x{:02x}", u32::from(c));
-            }
-            c => quoted.push(c),
-        }
-        quoted
-    })
-}
-
 #[cfg(test)]
 mod tests {
     use super::*;
-
-    #[test]
-    fn variables_are_quoted() {
-        let text = environment([("A", "1"), ("B", "two \"words\"\\ 50%\n$x")]);
-        assert_eq!(text, "Environment=\"A=1\"\nEnvironment=\"B=two \\\"words\\\"\\\\ 50%%\\n$x\"\n");
-    }
 
     #[test]
     fn drop_in_write_and_remove_are_idempotent() {

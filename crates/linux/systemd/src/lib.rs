@@ -16,9 +16,10 @@ pub mod fake;
 mod name;
 mod permit;
 mod service;
+mod variables;
 
 pub use connection::Systemd;
-pub use drop_in::{DropIn, Lifetime, environment};
+pub use drop_in::{DropIn, Lifetime};
 pub use error::UnitError;
 pub use name::unit_name;
 pub use permit::{HOLDER_VARIABLE, unbind_all};

@@ -1,9 +1,10 @@
 //! Tests against the fake systemd, with real processes, in real cgroups where available.
 
+use std::os::unix::fs::MetadataExt;
 use std::path::Path;
 use std::time::Duration;
 use systemd::fake::FakeSystemd;
-use systemd::{ActiveState, DropIn, Lifetime, Systemd, UnitError, environment};
+use systemd::{ActiveState, Systemd, UnitError};
 
 /// Timeout for each test.
 const DEADLINE: Duration = Duration::from_secs(30);
@@ -82,20 +83,20 @@ fn masked_and_unknown_services_are_rejected() {
 }
 
 #[test]
-fn drop_ins_apply_after_reload() {
+fn variables_reach_the_service_and_no_other_user() {
     with_systemd(async |fake, systemd| {
         let file = fake.root().join("written");
         fake.define("web.service", &format!("sh -c 'echo \"$GREETING\" >{}; exec sleep 1000'", file.display()));
         let service = systemd.service("web").await.unwrap();
-        let drop_in =
-            DropIn { name: "test".into(), text: format!("[Service]\n{}", environment([("GREETING", "two words")])) };
-        assert_eq!(service.write_drop_in(Lifetime::Boot, &drop_in), Ok(true));
+        assert_eq!(service.set_variables("test", &[("GREETING".into(), "two words".into())]), Ok(true));
+        let stored = fake.root().join("run/test/web.service");
+        assert_eq!(std::fs::metadata(&stored).unwrap().mode() & 0o077, 0);
         systemd.reload().await.unwrap();
         service.start().await.unwrap();
         while std::fs::read_to_string(&file).unwrap_or_default() != "two words\n" {
             tokio::time::sleep(Duration::from_millis(1)).await;
         }
-        assert_eq!(service.remove_drop_in(Lifetime::Boot, "test"), Ok(true));
+        assert_eq!((service.set_variables("test", &[]), stored.exists()), (Ok(true), false));
     });
 }
 

@@ -202,10 +202,11 @@ impl Manager {
             return self.job_done(name, job, "assert").await;
         }
         let command = unit.values("ExecStart").last().unwrap_or("false").to_owned();
-        let variables: Vec<(String, String)> = unit
-            .values("Environment")
-            .filter_map(|line| line.trim_matches('"').split_once('='))
-            .map(|(name, value)| (name.to_owned(), value.to_owned()))
+        let files = String::from_iter(unit.values("EnvironmentFile").flat_map(fs::read_to_string));
+        let variables: Vec<(String, String)> = files
+            .lines()
+            .filter_map(|line| line.split_once('='))
+            .map(|(name, value)| (name.to_owned(), value.trim_matches('"').to_owned()))
             .collect();
         let mut process = processes::start(&command, group.as_deref(), &variables);
         if unit.is_oneshot() {

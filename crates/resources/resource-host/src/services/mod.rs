@@ -27,7 +27,7 @@ use std::io;
 use std::path::Path;
 use std::rc::Rc;
 use std::time::Duration;
-use systemd::{ActiveState, DropIn, Lifetime, Service, Systemd, UnitError, environment};
+use systemd::{ActiveState, Service, Systemd, UnitError};
 use tokio::task::JoinSet;
 use tokio::time::{Instant, sleep, sleep_until, timeout};
 
@@ -105,14 +105,7 @@ impl HostServices {
     /// from starting it.
     async fn prepare(&self, service: &Service, request: &ServiceSpec) -> Result<HeldService, UnitError> {
         let has_new_binding = service.systemd().bind(service.name(), &self.node.state_dir).await?;
-        let variables = request.variables.iter().map(|(name, value)| (name.as_str(), value.as_str()));
-        let has_new_variables = match request.variables.is_empty() {
-            true => service.remove_drop_in(Lifetime::Boot, VARIABLES_DROP_IN)?,
-            false => {
-                let text = format!("[Service]\n{}", environment(variables));
-                service.write_drop_in(Lifetime::Boot, &DropIn { name: VARIABLES_DROP_IN.into(), text })?
-            }
-        };
+        let has_new_variables = service.set_variables(VARIABLES_DROP_IN, &request.variables)?;
         if has_new_binding || has_new_variables {
             service.systemd().reload().await?;
         }

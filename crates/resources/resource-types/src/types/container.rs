@@ -19,6 +19,29 @@ use std::cell::Cell;
 use std::rc::Rc;
 use std::time::Duration;
 
+/// The beginnings of the variables that change what Podman, Docker or their loader does.
+const ENGINE_VARIABLES: [&str; 20] = [
+    "ALL_PROXY=",
+    "CONTAINER",
+    "DBUS_",
+    "DOCKER_",
+    "GODEBUG=",
+    "HOME=",
+    "HTTPS_PROXY=",
+    "HTTP_PROXY=",
+    "LD_",
+    "NO_PROXY=",
+    "PATH=",
+    "PODMAN_",
+    "REGISTRY_AUTH_FILE=",
+    "SSL_CERT_",
+    "STORAGE_DRIVER=",
+    "TMPDIR=",
+    "XDG_",
+    "http_proxy=",
+    "https_proxy=",
+    "no_proxy=",
+];
 /// Supported engines, in order of preference.
 const ENGINES: [&str; 2] = ["podman", "docker"];
 /// Options that the cluster sets itself, or that would take the container out of its control.
@@ -116,13 +139,18 @@ impl Container {
         let parent = format!("--cgroup-parent={parent}");
         let mut args = vec!["run", "--rm", "--restart=no", "--name", &self.name, &parent];
         args.extend(variables.flat_map(|name| ["--env", name]));
-        // A variable with a secret goes through the engine's environment, to keep it off the command line.
+        // The values go through the engine's environment, because every user can read a command line. The engine
+        // would obey some variables itself, and those are no secrets.
+        let is_for_engine = |item: &String| {
+            context.start.secrets.redact(item) == *item
+                && ENGINE_VARIABLES.iter().any(|prefix| item.starts_with(prefix))
+        };
         let (plain, secret): (Vec<_>, Vec<_>) = context
             .start
             .list("Environment")
             .iter()
             .cloned()
-            .partition(|item| context.start.secrets.redact(item) == *item);
+            .partition(|item| is_for_engine(item) || !item.contains('='));
         let secret = crate::exec::process_settings::parse_variables(&secret)?;
         args.extend(plain.iter().chain(secret.iter().map(|(name, _)| name)).flat_map(|item| ["--env", item]));
         args.extend(self.run_args.iter().map(String::as_str));
