@@ -9,7 +9,7 @@ pub(crate) fn isolate(command: &str) -> String {
 
 pub(crate) fn as_user(user: &str, command: &str) -> String {
     let command = if is_compound(command) { &format!("sh -c {}", quote(command)) } else { command };
-    format!("runuser -u {user} -- {command}")
+    format!("runuser -u {} -- {command}", quote(user))
 }
 
 fn is_compound(command: &str) -> bool {

@@ -89,7 +89,8 @@ fn command_line(template: &str, path: &Path) -> String {
 
 /// Runs `archive_command` for a file, as the server would.
 pub(crate) async fn push(template: &str, data: &Path, path: &Path) -> Result<()> {
-    let mut command = Programs::shell(&command_line(template, path));
+    // As the server's, the path is relative where it can be: the shell would split or run what the directory's name has.
+    let mut command = Programs::shell(&command_line(template, path.strip_prefix(data).unwrap_or(path)));
     let run = async { command.current_dir(data).stdout(std::io::stderr()).status().await.with_path(path) };
     let reason = match within(COMMAND_TIMEOUT, run).await {
         Ok(status) if status.success() => return Ok(()),

@@ -22,7 +22,10 @@ pub(super) fn parameter_for(version: &str) -> Option<(String, String)> {
 }
 
 fn pg_ctl(version: &str, programs: &Path) -> Option<String> {
-    let path = programs.join(version.trim()).join("bin/pg_ctl");
+    // The database's user has written the version.
+    let is_version =
+        version.trim().bytes().all(|byte| byte.is_ascii_digit() || byte == b'.') && !version.contains("..");
+    let path = programs.join(is_version.then_some(version.trim())?).join("bin/pg_ctl");
     path.exists().then(|| path.display().to_string())
 }
 

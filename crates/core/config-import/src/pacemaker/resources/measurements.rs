@@ -32,7 +32,8 @@ pub(super) fn convert(primitive: &Primitive, plan: &mut Plan, context: &mut Cont
         [interface, ..] if is_link => (Some(Probe::Link(interface.into())), "a node check of the carrier, every 5 s"),
         [host] => (Some(Probe::Ping(host.into())), "a node check, every 5 s"),
         _ => {
-            let pings: Vec<String> = targets.iter().map(|host| format!("ping -c 1 -W 2 {host}")).collect();
+            let pings: Vec<String> =
+                targets.iter().map(|host| format!("ping -c 1 -W 2 {}", crate::shell::quote(host))).collect();
             (Some(Probe::Command(pings.join(" || "))), "a node check, every 5 s, that passes while any host answers")
         }
     };
