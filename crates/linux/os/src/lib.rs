@@ -7,6 +7,7 @@
 //! Out of scope: processes that run under the lease, which the resource host starts.
 
 pub mod file;
+mod identity;
 pub mod mounts;
 mod pinned_path;
 pub mod process;
@@ -15,6 +16,7 @@ mod stamp;
 pub mod write_queue;
 
 pub use file::Durability;
-pub use pinned_path::PinnedPath;
+pub use identity::Identified;
+pub use pinned_path::{Held, PathCheck, PinnedPath};
 pub use program::{Output, Program, ProgramError};
 pub use stamp::Stamp;

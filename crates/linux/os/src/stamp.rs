@@ -2,14 +2,10 @@
 //! the whole disk looks like the original.
 
 use crate::file::{self, Durability};
+use crate::identity;
 use std::fs::File;
 use std::io::{self, ErrorKind, Write};
-use std::os::unix::fs::MetadataExt;
 use std::path::Path;
-use std::time::UNIX_EPOCH;
-
-/// File systems whose inode numbers can change between two mounts (statfs(2)): CIFS, SMB2, FUSE, FAT and exFAT.
-const UNSTABLE_FILE_SYSTEMS: [u32; 5] = [0xFF53_4D42, 0xFE53_4D42, 0x6573_5546, 0x4D44, 0x2011_BAB0];
 
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub struct Stamp {
@@ -21,7 +17,7 @@ pub struct Stamp {
 impl Stamp {
     pub fn write(path: &Path, note: &str) -> io::Result<()> {
         file::replace_shared(path, b"", 0o644, Durability::Durable, |mut new| {
-            let numbers = Vec::from_iter(identity(new)?.iter().map(u128::to_string));
+            let numbers = Vec::from_iter(identity::numbers(new)?.iter().map(u128::to_string));
             write!(new, "{}\n{note}", numbers.join(" "))
         })
     }
@@ -33,19 +29,10 @@ impl Stamp {
         };
         let text = io::read_to_string(&opened)?;
         let (recorded, note) = text.split_once('\n').unwrap_or((&text, ""));
-        let is_copy = recorded.split_whitespace().zip(identity(&opened)?).any(|(then, now)| then.parse() != Ok(now));
+        let is_copy =
+            recorded.split_whitespace().zip(identity::numbers(&opened)?).any(|(then, now)| then.parse() != Ok(now));
         Ok(Some(Stamp { is_copy, note: note.to_owned() }))
     }
-}
-
-/// Returns the inode number and, because those are used again, the birth time. Not every file system has them.
-fn identity(file: &File) -> io::Result<Vec<u128>> {
-    if UNSTABLE_FILE_SYSTEMS.contains(&(rustix::fs::fstatfs(file)?.f_type as u32)) {
-        return Ok(Vec::new());
-    }
-    let metadata = file.metadata()?;
-    let born = metadata.created().ok().and_then(|time| time.duration_since(UNIX_EPOCH).ok());
-    Ok([metadata.ino().into()].into_iter().chain(born.map(|since| since.as_nanos())).collect())
 }
 
 #[cfg(test)]

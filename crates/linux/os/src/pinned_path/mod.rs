@@ -4,12 +4,16 @@
 //! can exchange a part of it between a check and its use. From the first directory on that somebody else can change, no
 //! symbolic link is followed, not even one of root's: whoever controls a directory can move what is in it.
 
+mod check;
+
+pub use check::PathCheck;
+
 use crate::file::{self, Durability};
-use rustix::fs::{AtFlags, CWD, Mode, OFlags, StatxAttributes, StatxFlags, openat, readlinkat, statx, syncfs};
+use rustix::fs::{AtFlags, CWD, Mode, OFlags, StatxAttributes, StatxFlags, mkdirat, openat, readlinkat, statx, syncfs};
 use rustix::io::Errno;
 use std::ffi::{OsStr, OsString};
 use std::fs::{File, Metadata};
-use std::io::{self, ErrorKind, Write};
+use std::io::{self, ErrorKind, Read, Write};
 use std::os::fd::{AsFd, AsRawFd};
 use std::os::unix::ffi::OsStrExt;
 use std::os::unix::fs::MetadataExt;
@@ -30,6 +34,23 @@ pub struct PinnedPath {
     link_directories: Vec<File>,
 }
 
+/// A file or a directory that stays the same, whatever becomes of its name.
+#[derive(Debug)]
+pub struct Held(File);
+
+impl Held {
+    /// Returns a path that leads to it for as long as this lives.
+    pub fn path(&self) -> PathBuf {
+        descriptor_path(&self.0)
+    }
+
+    /// Like [`Held::path`], for a child process of the same user.
+    pub fn path_for_child(&self) -> io::Result<String> {
+        // The process id as `/proc` knows it, which may belong to another namespace.
+        Ok(format!("/proc/{}/fd/{}", std::fs::read_link("/proc/self")?.display(), self.0.as_raw_fd()))
+    }
+}
+
 /// Why a path is not used. It is the payload of an [`io::Error`] of the kind `PermissionDenied`.
 #[derive(Debug, thiserror::Error)]
 enum Refusal {
@@ -41,6 +62,8 @@ enum Refusal {
     HardLink(PathBuf),
     #[error("it is closed to the users who can change {0}; give it the owner or the group of that directory")]
     Private(PathBuf),
+    #[error("users other than root can change {0}")]
+    Untrusted(PathBuf),
     #[error("it is not a regular file")]
     NotRegular,
 }
@@ -54,6 +77,15 @@ impl From<Refusal> for io::Error {
 impl PinnedPath {
     /// Opens the directory of a file. Follows only links that no other user can have made or moved.
     pub fn resolve(path: &Path) -> io::Result<PinnedPath> {
+        PinnedPath::walk(path, false)
+    }
+
+    /// Like [`PinnedPath::resolve`], and creates the directories on the way that are missing.
+    pub fn create_parents(path: &Path) -> io::Result<PinnedPath> {
+        PinnedPath::walk(path, true)
+    }
+
+    fn walk(path: &Path, creates: bool) -> io::Result<PinnedPath> {
         let mut pending = names_in_reverse(&std::path::absolute(path)?);
         let (mut directory, mut walked) = (pin(CWD, "/".as_ref(), OFlags::DIRECTORY)?, PathBuf::new());
         let (mut untrusted, mut link_directories) = (Vec::<(PathBuf, Access)>::new(), Vec::new());
@@ -63,6 +95,7 @@ impl PinnedPath {
             let is_last = pending.is_empty();
             let next = match (!is_last).then(|| pin(&directory, &name, OFlags::DIRECTORY)) {
                 Some(Err(Errno::NOTDIR)) | None => None,
+                Some(Err(Errno::NOENT)) if creates => Some(create_directory(&directory, &name, 0o755)?),
                 Some(next) => Some(next?),
             };
             let access = Access::of(&directory.metadata()?);
@@ -102,6 +135,29 @@ impl PinnedPath {
         pin(&self.directory, &self.name, OFlags::empty())?.metadata()
     }
 
+    /// Fails if other users can put something else at the path. That matters where another program opens it by name.
+    pub fn require_trusted(&self) -> io::Result<()> {
+        self.untrusted.first().map_or(Ok(()), |(directory, _)| Err(Refusal::Untrusted(directory.clone()).into()))
+    }
+
+    /// Returns a path whose parent cannot be exchanged, for calls that follow no link in the last name.
+    pub fn in_directory(&self) -> PathBuf {
+        descriptor_path(&self.directory).join(&self.name)
+    }
+
+    /// Holds the directory of this name open, and creates it with `mode` if it is missing.
+    pub fn create_directory(&self, mode: u32) -> io::Result<Held> {
+        Ok(Held(create_directory(&self.directory, &self.name, mode)?))
+    }
+
+    /// Holds a regular file whose owner or access list is to change.
+    pub fn hold_file(&self) -> io::Result<Held> {
+        match (self.pin_regular_file()?, self.untrusted.first()) {
+            ((_, file), Some((directory, _))) if file.nlink() > 1 => Err(Refusal::HardLink(directory.clone()).into()),
+            ((pinned, _), _) => Ok(Held(pinned)),
+        }
+    }
+
     /// Opens a regular file for reading.
     ///
     /// Users who control the path can put a file there that they cannot read, by a hard link or by renaming. The count
@@ -120,12 +176,22 @@ impl PinnedPath {
         File::open(descriptor_path(&pinned))
     }
 
+    /// Reads a regular file whoever it belongs to. The content must stay where only root can read it.
+    pub fn read_for_root(&self, bytes_max: u64) -> io::Result<Vec<u8>> {
+        let mut content = Vec::new();
+        File::open(descriptor_path(&self.pin_regular_file()?.0))?.take(bytes_max + 1).read_to_end(&mut content)?;
+        match content.len() as u64 > bytes_max {
+            true => Err(io::Error::new(ErrorKind::FileTooLarge, format!("it has more than {bytes_max} bytes"))),
+            false => Ok(content),
+        }
+    }
+
     /// Creates or replaces the file, atomically and durably. `prepare` can set the owner or other metadata before the
     /// file appears.
     ///
     /// A file that is itself a mount point, as is common in containers, is overwritten in place and keeps its metadata.
     pub fn replace(&self, bytes: &[u8], mode: u32, prepare: impl FnOnce(&File) -> io::Result<()>) -> io::Result<()> {
-        let path = descriptor_path(&self.directory).join(&self.name);
+        let path = self.in_directory();
         let mut written = None;
         // Flushed here, through descriptors: `Durable` may open the file by its name.
         let replaced = file::replace_shared(&path, bytes, mode, Durability::Volatile, |new| {
@@ -212,6 +278,13 @@ impl Access {
 /// Returns a descriptor that stands for what has this name, without opening it or following a link.
 fn pin(directory: impl AsFd, name: &OsStr, flags: OFlags) -> Result<File, Errno> {
     openat(directory, name, flags | OFlags::PATH | OFlags::NOFOLLOW | OFlags::CLOEXEC, Mode::empty()).map(File::from)
+}
+
+fn create_directory(parent: &File, name: &OsStr, mode: u32) -> Result<File, Errno> {
+    match mkdirat(parent, name, Mode::from_raw_mode(mode)) {
+        Ok(()) | Err(Errno::EXIST) => pin(parent, name, OFlags::DIRECTORY),
+        Err(error) => Err(error),
+    }
 }
 
 /// Returns a path that leads to this very file, whatever has become of its name.

@@ -218,3 +218,28 @@ fn directory_that_keeps_changing_into_a_link_leads_nowhere_else() {
     assert!(contents.iter().all(|content| content == "new"));
     tree.assert_key_is_untouched();
 }
+
+#[test]
+fn paths_for_other_programs_are_checked() {
+    let tree = Tree::new();
+    tree.link("open/link", "closed");
+    tree.directory("open/share", 0o755);
+    let passes = |check: PathCheck, name: &str| check.run(&tree.path(name)).is_ok();
+    assert!(passes(PathCheck::Links, "open/share") && !passes(PathCheck::Links, "open/link"));
+    assert!(passes(PathCheck::Parents, "open") && !passes(PathCheck::Parents, "open/share"));
+    let own = PathCheck::OwnDirectory(0o700);
+    assert!(["open", "open/new", "open/link/new/state"].iter().all(|name| !passes(own, name)));
+    assert!(!tree.path("closed/new").exists() && !tree.path("open/new").exists());
+    assert!(passes(own, "closed/state") && tree.path("closed/state").is_dir());
+}
+
+#[test]
+fn what_is_held_stays_the_same() {
+    let tree = Tree::new();
+    let held = PinnedPath::create_parents(&tree.path("open/a/b")).unwrap().create_directory(0o755).unwrap();
+    fs::rename(tree.path("open/a"), tree.path("open/moved")).unwrap();
+    tree.link("open/a", "closed");
+    assert_eq!(fs::canonicalize(held.path_for_child().unwrap()).unwrap(), tree.path("open/moved/b"));
+    fs::hard_link(tree.path("closed/key"), tree.path("open/image")).unwrap();
+    PinnedPath::resolve(&tree.path("open/image")).unwrap().hold_file().unwrap_err();
+}
