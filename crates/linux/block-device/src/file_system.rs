@@ -1,8 +1,10 @@
 //! Accesses a mounted file system, and so may hang.
 
-use crate::{DiskError, Machine};
+use crate::{DiskError, Machine, program};
+use os::PinnedPath;
 use rustix::fs::{Mode, OFlags, XattrFlags, getxattr, open, setxattr, stat};
 use rustix::io::Errno;
+use std::io;
 use std::path::Path;
 
 const NFS_ACL: &str = "system.nfs4_acl";
@@ -27,9 +29,18 @@ pub(crate) fn check(machine: &Machine, directory: &str) -> Result<(), DiskError>
     Ok(())
 }
 
+pub(crate) fn give_away(file: &str, owner: &str) -> Result<(), DiskError> {
+    let failed = |error| DiskError::failed(format!("{file} cannot be given to {owner}: {error}"));
+    let held = PinnedPath::resolve(file.as_ref()).and_then(|pinned| pinned.hold_file()).map_err(failed)?;
+    program::run("chown", &["--", owner, &held.path_for_child().map_err(failed)?])?;
+    Ok(())
+}
+
 /// Names the owner of a file on NFS 4 in its access list. The server merges equal entries.
 pub(crate) fn keep_access(file: &str) -> Result<(), DiskError> {
-    let change = || {
+    let change = || -> io::Result<()> {
+        let held = PinnedPath::resolve(file.as_ref())?.hold_file()?;
+        let file = &held.path();
         let (mut list, user) = (vec![0_u8; 64 * 1024], stat(file)?.st_uid.to_string());
         let length = getxattr(file, NFS_ACL, &mut list[..])?;
         let (count, entries) = list[..length].split_first_chunk().ok_or(Errno::NODATA)?;
@@ -37,7 +48,7 @@ pub(crate) fn keep_access(file: &str) -> Result<(), DiskError> {
         let words = [u32::from_be_bytes(*count) + 1, allow, flags, READ_AND_WRITE, user.len() as u32];
         let mut head = [&words.map(u32::to_be_bytes).concat(), user.as_bytes()].concat();
         head.resize(head.len().next_multiple_of(4), 0);
-        setxattr(file, NFS_ACL, &[&head, entries].concat(), XattrFlags::empty())
+        Ok(setxattr(file, NFS_ACL, &[&head, entries].concat(), XattrFlags::empty())?)
     };
     change().map_err(|error| DiskError::failed(format!("the access list of {file} cannot be changed: {error}")))
 }

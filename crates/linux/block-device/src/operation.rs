@@ -6,6 +6,7 @@
 
 use crate::Key;
 use crate::reservation::{Claimant, DeviceError};
+use os::PathCheck;
 use serde::de::DeserializeOwned;
 use serde::{Deserialize, Serialize};
 use std::io::{BufRead, BufReader};
@@ -63,6 +64,16 @@ pub enum DiskOperation {
     /// Lets the owner of each file on NFS keep its access when the file is given to somebody else.
     KeepAccess {
         files: Vec<String>,
+    },
+    /// Gives regular files to `user:group`.
+    GiveAway {
+        files: Vec<String>,
+        owner: String,
+    },
+    /// Fails if other users could turn the path against root.
+    CheckPath {
+        path: String,
+        check: PathCheck,
     },
     /// Labels an empty disk as this owner's witness disk, or verifies that it already is.
     Claim {

@@ -15,6 +15,7 @@ use crate::reservation::{self, DeviceError};
 use crate::{
     Disk, DiskError, DiskErrorKind, DiskOperation, Key, Machine, Stack, device_mapper, file_system, lvm, scan,
 };
+use os::PinnedPath;
 use serde::Serialize;
 use std::ffi::OsString;
 use std::io::Write;
@@ -55,6 +56,12 @@ pub fn run(mut arguments: impl Iterator<Item = OsString>) -> ExitCode {
         DiskOperation::Rescan { disk } => reply(find(machine, &disk).and_then(|disk| grow::rescan(machine, &disk))),
         DiskOperation::FormerMembers { used, idle } => reply(members::former(machine, &used, &idle)),
         DiskOperation::KeepAccess { files } => reply(files.iter().try_for_each(|file| file_system::keep_access(file))),
+        DiskOperation::GiveAway { files, owner } => {
+            reply(files.iter().try_for_each(|file| file_system::give_away(file, &owner)))
+        }
+        DiskOperation::CheckPath { path, check } => reply(
+            check.run(path.as_ref()).map_err(|error| DiskError::failed(format!("{path} cannot be used: {error}"))),
+        ),
         DiskOperation::Claim { disk, owner } => reply(retry_while_busy(|| witness::claim(machine, &disk, &owner))),
         DiskOperation::ReadBlock { id, block } => reply(witness::read(machine, &id, block)),
         DiskOperation::ReplaceBlock { id, block, before, after } => {
@@ -123,9 +130,9 @@ fn working_paths(machine: &Machine, disk: &str) -> Result<Vec<String>, DiskError
 
 fn mount(machine: &Machine, device: &str, directory: &str, options: &str) -> Result<(), DiskError> {
     let path = Path::new(directory);
-    std::fs::create_dir_all(path)
-        .map_err(|error| DiskError::failed(format!("cannot create the directory {directory}: {error}")))?;
-    let real = path.canonicalize().map_err(|error| DiskError::failed(format!("{directory}: {error}")))?;
+    let unusable = |error| DiskError::failed(format!("cannot use the directory {directory}: {error}"));
+    let point = PinnedPath::create_parents(path).and_then(|pinned| pinned.create_directory(0o755)).map_err(unusable)?;
+    let real = std::fs::read_link(point.path()).map_err(unusable)?;
     if real != path {
         let real = real.display();
         return Err(DiskError::failed(format!("{directory} resolves to {real}: use that path in MountPoints")));
@@ -140,7 +147,13 @@ fn mount(machine: &Machine, device: &str, directory: &str, options: &str) -> Res
         )));
     }
     let options: &[&str] = if options.is_empty() { &[] } else { &["-o", options] };
-    program::run("mount", &[options, &[&format!("/dev/{device}"), directory]].concat())?;
+    // By its name, whoever owns a parent of the directory could have the disk mounted anywhere.
+    let target = point.path_for_child().map_err(unusable)?;
+    // Without a name of its own in /dev/mapper, the table of mounts would show a volume as dm-N.
+    let name = machine.attribute(device, "dm/name");
+    let source = name.map(|name| format!("/dev/mapper/{name}")).filter(|path| Path::new(path).exists());
+    let source = source.unwrap_or_else(|| format!("/dev/{device}"));
+    program::run("mount", &[options, &["--no-canonicalize", &source, &target]].concat())?;
     Ok(())
 }
 

@@ -3,12 +3,13 @@
 use crate::error::{Error, Result, WithPath};
 use crate::mounts::check_mounted;
 use nix::unistd::{User, geteuid, getgrouplist};
+use os::PinnedPath;
 use replication::request::Context;
 use rustix::thread::{Gid, Uid, set_thread_groups, set_thread_res_gid, set_thread_res_uid};
 use std::ffi::CString;
 use std::fs::{self, DirBuilder, File, TryLockError};
 use std::io::{self, ErrorKind};
-use std::os::unix::fs::{DirBuilderExt, MetadataExt, lchown};
+use std::os::unix::fs::{DirBuilderExt, MetadataExt, chown};
 use std::path::{Path, PathBuf};
 use std::time::Duration;
 
@@ -60,14 +61,25 @@ impl Config {
 }
 
 fn create_for(user: &User, path: &Path) -> io::Result<()> {
-    path.parent().map_or(Ok(()), fs::create_dir_all)?;
-    if fs::symlink_metadata(path).is_ok_and(|found| found.uid() != user.uid.as_raw()) {
-        // This succeeds only for an empty directory, such as one that root has prepared.
-        let _ = fs::remove_dir(path);
+    // What exists is left to the user, who may also have linked it elsewhere.
+    let is_prepared = |found: &fs::Metadata| found.is_dir() && found.uid() != user.uid.as_raw();
+    if fs::symlink_metadata(path).is_ok_and(|found| !is_prepared(&found)) {
+        return Ok(());
     }
+    let pinned = PinnedPath::create_parents(path)?;
+    let path = &pinned.in_directory();
+    // This succeeds only for an empty directory, such as one that root has prepared.
+    let _ = fs::remove_dir(path);
     match DirBuilder::new().mode(0o700).create(path) {
         Err(error) if error.kind() == ErrorKind::AlreadyExists => Ok(()),
-        created => created.and_then(|()| lchown(path, Some(user.uid.as_raw()), Some(user.gid.as_raw()))),
+        created => {
+            let directory = created.and_then(|()| pinned.create_directory(0o700))?;
+            // Whoever can change its parent may have put another directory there.
+            match fs::read_dir(directory.path())?.next() {
+                None => chown(directory.path(), Some(user.uid.as_raw()), Some(user.gid.as_raw())),
+                Some(_) => Err(ErrorKind::DirectoryNotEmpty.into()),
+            }
+        }
     }
 }
 

@@ -8,6 +8,8 @@ use crate::process::identity;
 use crate::process::inherited_env;
 use crate::process::job::{self, Job};
 use nix::sys::signal::SigSet;
+use os::PinnedPath;
+use rustix::fs::{Mode, OFlags};
 use rustix::io::Errno;
 use rustix::process::{Pid, Resource, Rlimit, Signal, getppid, getrlimit, set_parent_process_death_signal, setrlimit};
 use std::convert::Infallible;
@@ -71,6 +73,11 @@ pub(crate) fn run_child(job: &[u8], output: &[OwnedFd; 2], parent: Pid, status_p
     std::process::exit(1)
 }
 
+fn enter(directory: &PinnedPath) -> io::Result<()> {
+    let flags = OFlags::PATH | OFlags::DIRECTORY | OFlags::NOFOLLOW | OFlags::CLOEXEC;
+    Ok(rustix::process::fchdir(rustix::fs::open(directory.in_directory(), flags, Mode::empty())?)?)
+}
+
 fn exec_job(job: &[u8], output: &[OwnedFd; 2], parent: Pid) -> Result<Infallible, (ExecStep, io::Error)> {
     let at = |step: ExecStep| move |error: io::Error| (step, error);
     die_with_parent(parent).map_err(at(ExecStep::Prepare))?;
@@ -79,8 +86,12 @@ fn exec_job(job: &[u8], output: &[OwnedFd; 2], parent: Pid) -> Result<Infallible
     for cgroup in &job.cgroups {
         cgroup::enter(cgroup).map_err(at(ExecStep::EnterCgroup))?;
     }
-    std::env::set_current_dir(&job.directory).map_err(at(ExecStep::EnterDirectory))?;
+    // Root's rights lead the program into a directory that its user cannot reach, but not by a link of that user.
+    let is_reached = PinnedPath::resolve(job.directory.as_ref()).is_ok_and(|pinned| enter(&pinned).is_ok());
     let login_variables = identity::apply(&job.identity)?;
+    if !is_reached && !job.identity.start_in_home {
+        std::env::set_current_dir(&job.directory).map_err(at(ExecStep::EnterDirectory))?;
+    }
     // The kernel clears the parent-death signal when the user changes.
     die_with_parent(parent).map_err(at(ExecStep::Prepare))?;
     let mut command = Command::new(&job.program);
