@@ -1,6 +1,8 @@
 //! Certificates for HTTPS: the cluster's certificate authority (CA), and the checks of one that a user supplies.
 //! Browsers do not accept the Ed25519 keys of the nodes, so the CA uses P-256.
 
+pub use super::name_constraints::PermittedNames;
+use super::name_constraints::{constraints, name_text};
 use jiff::tz::TimeZone;
 use jiff::{SignedDuration, Timestamp};
 use rcgen::{
@@ -10,8 +12,6 @@ use rcgen::{
 use rustls::ServerConfig;
 use rustls::pki_types::pem::PemObject;
 use rustls::pki_types::{CertificateDer, PrivateKeyDer, ServerName};
-use std::net::IpAddr;
-use x509_parser::extensions::GeneralName;
 use x509_parser::oid_registry::OID_SIG_ED25519;
 
 const CA_DAYS: i64 = 20 * 365;
@@ -59,7 +59,8 @@ pub fn is_valid_name(name: &str) -> bool {
 }
 
 impl Identity {
-    pub fn new_ca(cluster: &str, now: Timestamp) -> Result<Identity> {
+    /// Creates a CA that can vouch only for the cluster's name, the other `names`, and loopback.
+    pub fn new_ca(cluster: &str, names: &[String], now: Timestamp) -> Result<Identity> {
         // Browsers confuse CAs of the same name, such as those of a cluster and of its predecessor.
         let mut params = parameters(
             &format!("Quorate {cluster:.40} {}", hex::encode(crate::secrets::random::<4>())),
@@ -68,6 +69,8 @@ impl Identity {
             CA_DAYS,
         )?;
         params.is_ca = IsCa::Ca(BasicConstraints::Constrained(0));
+        let names = names.iter().map(String::as_str).chain([cluster]).filter(|name| is_valid_name(name));
+        params.name_constraints = Some(constraints(names));
         params.key_usages = vec![KeyUsagePurpose::KeyCertSign, KeyUsagePurpose::CrlSign];
         let key = KeyPair::generate()?;
         Ok(Identity { certificate: params.self_signed(&key)?.pem(), private_key: key.serialize_pem() })
@@ -137,15 +140,7 @@ pub fn inspect(chain: &str) -> Result<CertificateInfo> {
         return Err(CertificateError::Ed25519);
     }
     let names = certificate.subject_alternative_name().ok().flatten();
-    let names = names.iter().flat_map(|names| &names.value.general_names).filter_map(|name| match name {
-        GeneralName::DNSName(name) => Some((*name).to_owned()),
-        GeneralName::IPAddress(bytes) => {
-            let address =
-                <[u8; 4]>::try_from(*bytes).map(IpAddr::from).or(<[u8; 16]>::try_from(*bytes).map(IpAddr::from));
-            Some(address.ok()?.to_string())
-        }
-        _ => None,
-    });
+    let names = names.iter().flat_map(|names| &names.value.general_names).filter_map(name_text);
     let [valid_from, expires] = [certificate.validity.not_before, certificate.validity.not_after]
         .map(|time| Timestamp::from_second(time.timestamp()).unwrap_or(Timestamp::MAX));
     let fingerprint = hex::encode(ring::digest::digest(&ring::digest::SHA256, &der));
@@ -157,9 +152,28 @@ mod tests {
     use super::*;
 
     #[test]
+    fn authority_vouches_only_for_the_names_of_the_cluster() {
+        use rustls::client::WebPkiServerVerifier;
+        use rustls::client::danger::ServerCertVerifier;
+        let ca = Identity::new_ca("dev", &["Lab.Example".into(), "10.0.0.1".into()], Timestamp::now()).unwrap();
+        let der = |identity: &Identity| CertificateDer::from_pem_slice(identity.certificate.as_bytes()).unwrap();
+        let mut roots = rustls::RootCertStore::empty();
+        roots.add(der(&ca)).unwrap();
+        let browser = WebPkiServerVerifier::builder_with_provider(roots.into(), tls::provider()).build().unwrap();
+        let own = ["dev", "lab.example", "10.0.0.1", "localhost", "::1"];
+        for name in own.into_iter().chain(["bank.example", "bank.dev", "a.lab.example", "10.0.0.2", "fd00::1"]) {
+            let issued = der(&ca.issue("n1", vec![name.into()], Timestamp::now()).unwrap());
+            let now = rustls::pki_types::UnixTime::now();
+            let verdict = browser.verify_server_cert(&issued, &[], &name.try_into().unwrap(), &[], now);
+            assert_eq!(verdict.is_ok(), own.contains(&name), "{name}: {verdict:?}");
+            assert_eq!(PermittedNames::of(&ca.certificate).includes(name), own.contains(&name), "{name}");
+        }
+    }
+
+    #[test]
     fn supplied_files_are_checked_and_the_key_is_kept_apart() {
         let now: Timestamp = "2030-01-10T00:00:00Z".parse().unwrap();
-        let ca = Identity::new_ca("lab", now).unwrap();
+        let ca = Identity::new_ca("lab", &["lab.example".into(), "fd00::1".into()], now).unwrap();
         let node = ca.issue("n1", vec!["lab.example".into(), "fd00::1".into()], now).unwrap();
         let both =
             format!("Bag Attributes\n{}{}{}", node.private_key, node.certificate, ca.certificate).replace('\n', "\r\n");

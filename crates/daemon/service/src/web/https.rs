@@ -1,7 +1,7 @@
 //! Serves the web console and the HTTP API over HTTPS while the cluster database says so.
 
 use super::auth::{self, Scheme};
-use super::certificates::{CertificateError, Identity, inspect, is_valid_name};
+use super::certificates::{CertificateError, Identity, PermittedNames, inspect, is_valid_name};
 use super::connection;
 use crate::access::local_connector::LocalConnector;
 use crate::api_handle::ClientApi;
@@ -120,7 +120,8 @@ async fn reconfigure(
     }
     let expires = inspect(&identity.certificate)?.expires;
     let problem = (expires < Timestamp::now() + EXPIRY_WARNING)
-        .then(|| format!("the certificate for HTTPS is valid only until {expires:.0}"));
+        .then(|| format!("the certificate for HTTPS is valid only until {expires:.0}"))
+        .or_else(|| config.authority_problem(api));
     Ok(HttpsStatus { url: Some(config.url(api)), problem })
 }
 
@@ -190,6 +191,28 @@ impl Config {
             certificate: settings.ca_certificate.clone(),
             private_key: unseal(api, &settings.ca_private_key)?,
         };
-        Ok(ca.issue(node, names.into_iter().filter(|name| is_valid_name(name)).collect(), Timestamp::now())?)
+        // One name that the authority may not vouch for would spoil the certificate for all.
+        let permitted = PermittedNames::of(&ca.certificate);
+        names.retain(|name| is_valid_name(name) && permitted.includes(name));
+        Ok(ca.issue(node, names.into_iter().collect(), Timestamp::now())?)
+    }
+
+    fn authority_problem(&self, api: &ClientApi) -> Option<String> {
+        let permitted = PermittedNames::of(&self.settings.ca_certificate);
+        let mut needed = self
+            .settings
+            .names
+            .iter()
+            .chain(&self.cluster_addresses)
+            .cloned()
+            .chain([own_host(api)])
+            .chain(Some(self.cluster_name.clone()).filter(|name| is_valid_name(name)));
+        let problem = match needed.find(|name| !permitted.includes(name)) {
+            _ if !self.settings.certificate.is_empty() => return None,
+            Some(name) => format!("cannot vouch for {name}"),
+            None if permitted.is_unlimited() => "can vouch for any site".to_owned(),
+            None => return None,
+        };
+        Some(format!("the certificate authority {problem}; replace it with `quorate web enable --new-ca`"))
     }
 }

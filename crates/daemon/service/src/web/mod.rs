@@ -12,6 +12,7 @@ mod idempotency;
 pub mod limits;
 mod login;
 mod logout;
+mod name_constraints;
 mod origin;
 mod response;
 

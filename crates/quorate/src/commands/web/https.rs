@@ -18,7 +18,7 @@ use model::Win32Code;
 use model::flags::OfflineResourceFlags;
 use role_planner::address_resource;
 use serde::Serialize;
-use service::certificates::{CertificateError, Identity, inspect};
+use service::certificates::{CertificateError, Identity, PermittedNames, inspect};
 
 const RESTART_ACTION: &str = "RestartAction";
 
@@ -39,7 +39,7 @@ struct HttpsView {
 pub(super) async fn enable(session: &Session<'_>, args: Enable) -> Result<Outcome, Failure> {
     let cluster = session.client.cluster().await?;
     let before = session.client.https_settings().await?;
-    let settings = new_settings(before.clone(), &args, &cluster.name)?;
+    let settings = new_settings(before.clone(), &args, &cluster.name, own_names(session).await?)?;
     if let Some(address) = args.address {
         add_cluster_address(session, address).await?;
     }
@@ -57,7 +57,41 @@ pub(super) async fn enable(session: &Session<'_>, args: Enable) -> Result<Outcom
     show(session).await
 }
 
-fn new_settings(mut settings: HttpsSettings, args: &Enable, cluster: &str) -> Result<HttpsSettings, Failure> {
+/// Returns the names and addresses of the nodes, and the addresses in Cluster Group.
+async fn own_names(session: &Session<'_>) -> Result<Vec<String>, Failure> {
+    let (client, mut names) = (&session.client, Vec::new());
+    for node in client.nodes().await? {
+        names.extend(node.address.rsplit_once(':').map(|(host, _)| host.trim_matches(['[', ']']).to_owned()));
+        names.push(node.name);
+    }
+    let addresses = client.network_interfaces().await?.into_iter().flat_map(|interface| interface.addresses);
+    names.extend(addresses.filter_map(|address| Some(address.split('/').next()?.to_owned())));
+    names.extend(cluster_addresses(session).await?.1.into_iter().map(|(_, address)| address));
+    Ok(names)
+}
+
+/// Returns the id of Cluster Group, and those of its resources that have an address, each with that address.
+async fn cluster_addresses(session: &Session<'_>) -> Result<(String, Vec<(String, String)>), Failure> {
+    let (client, mut found) = (&session.client, Vec::new());
+    let group = client.value("", api::keys::CLUSTER_GROUP).await?.texts().concat();
+    for resource in client.resources_of(&group).await? {
+        let properties = client.properties(Object::Resource(&resource.id), PropertyScope::Private).await?;
+        let address =
+            properties.into_iter().map(DecodedProperty::new).find(|it| it.property.name == api::keys::ADDRESS);
+        found.extend(address.and_then(|it| it.value).map(|value| (resource.id, value.texts().concat())));
+    }
+    Ok((group, found))
+}
+
+fn new_settings(
+    mut settings: HttpsSettings,
+    args: &Enable,
+    cluster: &str,
+    mut own_names: Vec<String>,
+) -> Result<HttpsSettings, Failure> {
+    let mut new_names = Vec::from_iter(args.name.iter().filter(|name| !name.is_empty()).cloned());
+    let names = (!args.name.is_empty()).then(|| new_names.clone());
+    new_names.extend(args.address.map(|address| address.address.to_string()));
     let unusable = |error: CertificateError| {
         Failure::refused(Win32Code::ERROR_INVALID_DATA, format!("The certificate cannot be used: {error}"))
             .next("quorate web enable --help")
@@ -75,13 +109,18 @@ fn new_settings(mut settings: HttpsSettings, args: &Enable, cluster: &str) -> Re
         }
         (settings.certificate, settings.private_key) = (supplied.certificate, supplied.private_key);
     } else if args.new_ca || settings.certificate.is_empty() && settings.ca_certificate.is_empty() {
-        let ca = Identity::new_ca(cluster, Timestamp::now()).map_err(unusable)?;
+        own_names.extend(names.as_ref().unwrap_or(&settings.names).iter().chain(&new_names).cloned());
+        let ca = Identity::new_ca(cluster, &own_names, Timestamp::now()).map_err(unusable)?;
         (settings.ca_certificate, settings.ca_private_key) = (ca.certificate, ca.private_key);
         (settings.certificate, settings.private_key) = Default::default();
     }
-    if !args.name.is_empty() {
-        settings.names = args.name.iter().filter(|name| !name.is_empty()).cloned().collect();
+    let permitted = PermittedNames::of(&settings.ca_certificate);
+    if let Some(name) = new_names.iter().find(|name| settings.certificate.is_empty() && !permitted.includes(name)) {
+        let message =
+            format!("The certificate authority cannot vouch for {name}; add --new-ca, and import the new one");
+        return Err(Failure::refused(Win32Code::ERROR_INVALID_PARAMETER, message).next("quorate web enable --help"));
     }
+    settings.names = names.unwrap_or(settings.names);
     if !settings.is_enabled() {
         let mut key = [0; 32];
         getrandom::fill(&mut key).expect("the kernel gives random bytes");
@@ -107,15 +146,9 @@ async fn confirm_served(session: &Session<'_>) -> Result<(), Failure> {
 /// Adds the address to Cluster Group, unless it is there, and brings it online.
 async fn add_cluster_address(session: &Session<'_>, address: Address) -> Result<(), Failure> {
     let (client, text) = (&session.client, address.address.to_string());
-    let group = client.value("", api::keys::CLUSTER_GROUP).await?.texts().concat();
-    for existing in client.resources_of(&group).await? {
-        let properties = client.properties(Object::Resource(&existing.id), PropertyScope::Private).await?;
-        let mut properties = properties.into_iter().map(DecodedProperty::new);
-        if properties.any(|it| {
-            it.property.name == api::keys::ADDRESS && it.value.is_some_and(|value| value.texts() == [text.as_str()])
-        }) {
-            return bring_online(session, &existing.id).await;
-        }
+    let (group, existing) = cluster_addresses(session).await?;
+    if let Some((resource, _)) = existing.iter().find(|(_, address)| *address == text) {
+        return bring_online(session, resource).await;
     }
     let mut planned = address_resource(format!("Cluster IP Address {text}"), address);
     // Without recovery at first, so that a mistyped address does not send Cluster Group from node to node.
