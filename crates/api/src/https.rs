@@ -12,6 +12,8 @@ pub const LOGOUTS: &str = "WebConsoleLogouts";
 /// Name of the validation check.
 pub const CHECK: &str = "https";
 /// The value by which the history says whether HTTPS is on.
+pub const SESSION_KEY: &str = "SessionKey";
+
 pub const ENABLED: &str = "Enabled";
 
 /// Certificates and keys are in PEM format. All keys are [sealed](crate::sealed) for the cluster name resource.
@@ -43,7 +45,7 @@ impl HttpsSettings {
         HttpsSettings {
             port: port.unwrap_or(model::ports::DEFAULT_HTTPS_PORT),
             names: list("Names"),
-            session_key: text("SessionKey"),
+            session_key: text(SESSION_KEY),
             certificate: text("Certificate"),
             private_key: text("PrivateKey"),
             ca_certificate: text("CaCertificate"),
@@ -55,7 +57,7 @@ impl HttpsSettings {
         let values = [
             ("Port", Value::Dword(self.port.into())),
             ("Names", Value::MultiSz(self.names)),
-            ("SessionKey", Value::Sz(self.session_key)),
+            (SESSION_KEY, Value::Sz(self.session_key)),
             ("Certificate", Value::Sz(self.certificate)),
             ("PrivateKey", Value::Sz(self.private_key)),
             ("CaCertificate", Value::Sz(self.ca_certificate)),

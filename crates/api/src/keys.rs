@@ -16,6 +16,8 @@ pub const FAULT_DOMAINS: &str = "FaultDomains";
 pub const NETWORKS: &str = "Networks";
 pub const NETWORK_INTERFACES: &str = "NetworkInterfaces";
 pub const PARAMETERS: &str = "Parameters";
+/// If this is 1 in a key of an application, accounts with `read` get the texts of that key and of those below it.
+pub const READABLE: &str = "ClusterReadable";
 
 /// Key with the cluster's encryption keys in wrapped form. Only services may change it.
 pub const VAULT: &str = "Cryptography";
@@ -26,6 +28,8 @@ pub const VAULT_SIGNING: &str = "Cryptography\\Signing";
 pub const VAULT_PASSES: &str = "Cryptography\\Passes";
 pub const VAULT_KEYS: &str = "Cryptography\\Keys";
 pub const VAULT_GENERATION: &str = "Generation";
+/// Exists from a rotation after an eviction until the next eviction.
+pub const VAULT_RENEWED: &str = "Renewed";
 /// DNS records that deleted Network Name resources have left behind, as one list per resource id.
 pub const DELETED_NAMES: &str = "DeletedNames";
 /// Owner list entries that evictions removed, by node name.

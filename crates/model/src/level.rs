@@ -40,6 +40,8 @@ pub enum Feature {
     CopyProviders,
     /// A task keeps the time zone of its first node.
     TaskZones,
+    /// The cluster knows whether a former node has had its present key (decision 0011).
+    KeyExposure,
 }
 
 /// Name of the validation check for what an upgrade changes.
@@ -62,7 +64,8 @@ impl Version {
             | Feature::StopProof
             | Feature::AbandonedWork
             | Feature::CopyProviders
-            | Feature::TaskZones => self.level >= 5,
+            | Feature::TaskZones
+            | Feature::KeyExposure => self.level >= 5,
         }
     }
 

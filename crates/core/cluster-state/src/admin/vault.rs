@@ -88,6 +88,9 @@ impl Apply<'_> {
             draft.change_value(&path, &node.to_string(), Some(Value::Binary(wrap.clone())))?;
         }
         draft.change_value(keys::VAULT, keys::VAULT_GENERATION, Some(Value::Dword(generation)))?;
+        if self.state.tracks_key_exposure() {
+            draft.change_value(keys::VAULT, keys::VAULT_RENEWED, Some(Value::Dword(1)))?;
+        }
         self.commit(draft);
         let names = wraps.iter().map(|(node, _)| self.state.config.node(*node).name.as_str());
         let names: Vec<&str> = names.collect();
@@ -121,6 +124,9 @@ impl Apply<'_> {
 /// Removes the keys and wraps of a node that was evicted or has a new key.
 pub(super) fn remove_node_keys(draft: &mut Draft, state: &State, node: NodeId) -> Result<(), Refused> {
     let name = node.to_string();
+    if state.node_key(node).is_some() && draft.hive().value(keys::VAULT, keys::VAULT_RENEWED).is_some() {
+        draft.change_value(keys::VAULT, keys::VAULT_RENEWED, None)?;
+    }
     let generations = (1..=state.key_generation()).map(generation_path);
     for path in generations.chain([keys::VAULT_NODES, keys::VAULT_SIGNING, keys::VAULT_PASSES].map(str::to_owned)) {
         if draft.hive().value(&path, &name).is_some() {
@@ -137,6 +143,16 @@ impl State {
             Some(Value::Dword(generation)) => *generation,
             _ => 0,
         }
+    }
+
+    /// Returns whether nothing may be encrypted before a rotation: there is no key, or an evicted machine may have it.
+    pub fn needs_new_key(&self) -> bool {
+        let is_renewed = self.hive.value(keys::VAULT, keys::VAULT_RENEWED).is_some();
+        self.key_generation() == 0 || self.tracks_key_exposure() && !is_renewed
+    }
+
+    fn tracks_key_exposure(&self) -> bool {
+        self.runtime.last_eviction.is_some() && self.version().supports(model::Feature::KeyExposure)
     }
 
     /// Returns a node's public sealing key.

@@ -8,6 +8,7 @@
 //! Out of scope: cluster decisions, networking.
 
 mod references;
+mod session_key;
 
 pub use references::{no_such_secret, refuse_in_command_line};
 
@@ -74,12 +75,18 @@ impl Vault {
     pub async fn run(self: Arc<Self>) {
         let mut latest = self.router.latest.clone();
         loop {
-            let state = latest.get().state.clone();
-            if state.config().nodes.contains_key(&self.me)
-                && let Err(refusal) = self.distribute_keys(&state).await
+            let published = latest.get();
+            if published.state.config().nodes.contains_key(&self.me)
+                && let Err(refusal) = self.distribute_keys(&published.state).await
             {
                 tracing::debug!(%refusal, "could not distribute keys; retrying");
             }
+            if published.is_led_by(self.me)
+                && let Err(refusal) = self.renew_session_key(&published.state).await
+            {
+                tracing::debug!(%refusal, "could not renew the key of the web console's logins; retrying");
+            }
+            drop(published);
             tokio::time::sleep(POLL_INTERVAL).await;
             if !latest.changed().await {
                 return;
@@ -146,8 +153,9 @@ impl Vault {
     pub async fn encrypt(&self, reference: ContainerRef<'_>, data: &[u8]) -> Result<Vec<u8>, Refusal> {
         let mut state = self.router.read().await?.state.clone();
         let (name, salt) = resolve_container(&state, reference)?;
-        if state.key_generation() == 0 {
-            self.rotate_after(0).await?;
+        // Again, if a node was evicted in the meantime.
+        while state.needs_new_key() {
+            self.rotate_after(state.key_generation()).await?;
             self.wait_for_distribution().await;
             state = self.router.read().await?.state.clone();
         }
@@ -180,7 +188,14 @@ impl Vault {
     /// because secrets that keep the cluster alive are needed exactly then.
     pub fn decrypt_text(&self, state: &State, resource: ResourceId, text: &str) -> Result<String, Refusal> {
         let plain = self.unseal(state, resource, text)?;
-        model::secret::expand(&plain, |name| self.secret_value(state, name))
+        // These texts are keys, or options with one on each line.
+        model::secret::expand(&plain, |name| match self.secret_value(state, name)? {
+            value if value.contains(['\n', '\r']) => {
+                let message = format!("The secret \"{name}\" has several lines, and is used where only one fits");
+                Err(Refusal::new(Win32Code::ERROR_INVALID_DATA, message).next(format!("quorate secret set {name}")))
+            }
+            value => Ok(value),
+        })
     }
 
     fn unseal(&self, state: &State, resource: ResourceId, text: &str) -> Result<String, Refusal> {

@@ -1,6 +1,8 @@
 //! Tests `quorate web enable` and `disable`, and logins over HTTPS.
 
 use super::fixture::{Https, response};
+use crate::support::shell::Shell;
+use crate::support::{DEADLINE, wait_until};
 use lab::services::free_address;
 use serde_json::json;
 use std::net::TcpListener;
@@ -72,4 +74,41 @@ fn supplied_certificate_is_served_and_its_expiry_is_reported() {
     assert!(https.expect(200, "GET /validation").to_string().contains("is valid only until"));
     let stored = https.services.json(1, &["db", "get", "WebConsole"]).to_string();
     assert!(stored.contains("BEGIN CERTIFICATE") && !stored.contains("PRIVATE KEY"), "{stored}");
+}
+
+#[test]
+fn eviction_retires_the_keys_that_the_machine_had() {
+    let Some(https) = Https::start(3) else { return };
+    let sh = Shell(&https.services);
+    let post = |path: &str, body| response(&mut https.curl(1, "none", &format!("POST /../..{path} {body}")));
+    let url = sh.json("quorate web")["https_url"].as_str().unwrap().to_owned();
+    let session = post("/login", json!({ "ticket": url.split_once("#ticket=").unwrap().1 })).1;
+    let challenge = json!({ "name": session["name"], "nonce": "1" });
+    assert_eq!(post("/life", challenge.clone()).0, 200);
+    let generation_of = |secret: &str| {
+        let sealed = sh
+            .ok(&format!("echo x | quorate secret set {secret} >&2; quorate db get 'ClusterSecrets\\{secret}' Value"));
+        // The digits follow the prefix and the four bytes of the magic number.
+        sealed.split_once("sealed:").unwrap().1[8..16].to_owned()
+    };
+    let before = generation_of("old");
+    https.services.kill(3);
+    sh.eventually("quorate node evict n3");
+    let after = generation_of("new");
+    assert_ne!(after, before);
+    wait_until("the login has ended", DEADLINE, || (post("/life", challenge.clone()).0 == 401).then_some(()));
+    assert_eq!(generation_of("later"), after);
+}
+
+#[test]
+fn another_name_needs_a_new_authority() {
+    let Some(https) = Https::start(1) else { return };
+    let sh = Shell(&https.services);
+    sh.fails("quorate web enable --name bank.example", "cannot vouch for bank.example");
+    https.expect(200, "GET /cluster");
+    sh.ok("quorate web enable --name lab.example --new-ca; quorate web ca-certificate >trusted.pem");
+    let port = https.port;
+    sh.ok(&format!(
+        "curl -sS --noproxy '*' --cacert trusted.pem --connect-to ::127.0.0.1: https://lab.example:{port}/"
+    ));
 }
