@@ -51,7 +51,7 @@ pub use query::items::{Items, ItemsQuery};
 pub use query::{EventsQuery, ReadResult};
 pub use request::action::merge_changes;
 pub use request::builder::Transaction;
-pub use security::access::{account_name, account_sid};
+pub use security::access::{access_list_in_backup, account_name, account_sid};
 pub use security::encryption::CryptContainer;
 pub use security::secret::SecretInfo;
 pub use security::token::{AccessToken, AccountNames};

@@ -15,6 +15,14 @@ const ATTEMPTS_MAX: usize = 16;
 /// Path of the root key, which holds the cluster's properties.
 const ROOT: &str = "";
 
+/// Returns the access list that a backup has, if it is one and has a list. A rebuild grants none of its rights.
+pub fn access_list_in_backup(backup: &[u8]) -> Option<AccessList> {
+    match proto::backup::decode_backup(backup).ok()?.hive.value(ROOT, PROPERTY)? {
+        Value::Binary(bytes) => AccessList::of_property(bytes),
+        _ => None,
+    }
+}
+
 impl Client {
     /// Returns the cluster's access list. `None` means that there is no list, so only root and the service's own user
     /// have access.

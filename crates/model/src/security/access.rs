@@ -286,6 +286,14 @@ impl Descriptor {
         Ok(Some(descriptor))
     }
 
+    /// Returns a descriptor that allows nothing, and still denies the same. Its ACL may be empty, but it has one.
+    #[must_use]
+    pub fn without_grants(&self) -> Descriptor {
+        let denials = self.raw_entries().filter(|raw| raw.entry().is_some_and(|(entry, _)| entry.kind == Kind::Deny));
+        let dacl = encode_acl(denials.map(|raw| raw.bytes.to_vec()).collect());
+        Descriptor { dacl, control: self.control | control::DACL_PRESENT, ..self.clone() }
+    }
+
     fn raw_entries(&self) -> impl Iterator<Item = RawEntry<'_>> {
         let dacl = self.dacl.as_deref().unwrap_or_default();
         let count = dacl.get(4..6).map_or(0, |count| u16::from_le_bytes([count[0], count[1]]));

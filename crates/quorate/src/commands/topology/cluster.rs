@@ -84,12 +84,14 @@ async fn rebuild(
     let [backup, key] = files.map(|file| {
         file.canonicalize().map_err(|error| Failure::io(format!("Cannot read {}", file.display()), &error))
     });
+    let backup = backup?;
     let node = session
         .client
-        .rebuild_cluster(&backup?.to_string_lossy(), &key?.to_string_lossy(), &address.unwrap_or_default())
+        .rebuild_cluster(&backup.to_string_lossy(), &key?.to_string_lossy(), &address.unwrap_or_default())
         .await?
         .node_name;
     wait::member(session, &node).await?;
+    list_withheld_rights(session, &backup).await.map_err(Failure::after_changes)?;
     let others: Vec<String> =
         session.client.nodes().await?.into_iter().map(|it| it.name).filter(|name| *name != node).collect();
     let rest = if others.is_empty() {
@@ -98,6 +100,19 @@ async fn rebuild(
         format!("; evict {} and add new machines under the same names", others.join(", "))
     };
     Ok(Outcome::done(Reply::Done, format!("Rebuilt the cluster with this machine as {node}{rest}")))
+}
+
+/// Prints the commands that grant the rights of a backup again.
+async fn list_withheld_rights(session: &Session<'_>, backup: &Path) -> Result<(), Failure> {
+    let bytes = std::fs::read(backup).map_err(|error| Failure::io("Cannot read the backup again", &error))?;
+    let Some(list) = client::access_list_in_backup(&bytes) else { return Ok(()) };
+    let names = session.client.account_names().await?;
+    for entry in list.entries().iter().filter(|entry| entry.kind == model::security::access::Kind::Allow) {
+        let (account, rights) = (model::shell_word(&names.of(&entry.sid)), entry.rights);
+        let text = format!("{account} has no rights until you confirm them: quorate access grant {account} {rights}");
+        session.output.warn(&text);
+    }
+    Ok(())
 }
 
 async fn maintenance(session: &Session<'_>, on: bool) -> Result<Outcome, Failure> {

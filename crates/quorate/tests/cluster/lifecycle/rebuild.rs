@@ -11,6 +11,7 @@ fn rebuilt_cluster_has_the_same_export_and_secrets() {
     sh.ok("echo sesame | quorate secret set db; app G 'echo $PW >received; exec sleep 1000' Environment='PW=${secret:db}'");
     sh.ok("app Off 'sleep 1000'; quorate group owners G n2 n1; quorate group forbid G n3; quorate resource owners Off-app --remove n2");
     sh.ok("quorate alert create ops --for G --command true; quorate resource checkpoint G-app --add $PWD/app.conf");
+    sh.ok("umask 077; quorate access token leaked full >leaked; quorate access block nobody");
     sh.ok("quorate cluster set Description=mine AddEvictDelay=0; quorate group online G; quorate cluster backup saved; cp node1/state/node.key key");
     let (export, epoch) = (sh.ok("quorate export"), sh.json("quorate group show G")["epoch"].as_u64());
     assert!(["ops", "app.conf", "mine", "online: true"].iter().all(|part| export.contains(part)), "{export}");
@@ -28,7 +29,9 @@ fn rebuilt_cluster_has_the_same_export_and_secrets() {
     sh.ok("rm -f received; head -c 32 saved >wrong");
     sh.fails(&rebuild("saved --key wrong"), "the key of no node");
     sh.fails(&rebuild("wrong --key key"), "not a valid backup");
-    sh.ok(&rebuild("saved --key key"));
+    sh.prints(&format!("{} 2>&1", rebuild("saved --key key")), "quorate access grant key:leaked full");
+    assert_eq!(sh.json("quorate access list").as_array().unwrap().len(), 1, "only the block is left");
+    sh.prints("quorate access grant key:leaked full; quorate access list", "key:leaked");
     sh.eventually("grep -x sesame received");
     assert!(sh.json("quorate group show G")["epoch"].as_u64() > epoch);
     assert_eq!(sh.ok("quorate export"), export);

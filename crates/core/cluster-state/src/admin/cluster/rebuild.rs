@@ -6,6 +6,7 @@ use crate::outcome::Level;
 use crate::state::State;
 use api::keys::{self, Object};
 use model::hive::Hive;
+use model::security::{Descriptor, access};
 use model::{Epoch, NodeId, Value, WallTime, message};
 
 /// A backup has no epochs, and applications use them as fencing tokens. So they continue from the time, scaled to be
@@ -20,6 +21,13 @@ impl State {
         for key in api::classification::STATUS_KEYS {
             drop(hive.delete_key(key, true, wall));
         }
+        // Any right may have been revoked since the backup, and any node evicted.
+        if let Some(Value::Binary(list)) = hive.value("", access::PROPERTY)
+            && let Ok(descriptor) = Descriptor::parse(list)
+        {
+            drop(hive.set_value("", access::PROPERTY, Value::Binary(descriptor.without_grants().encode()), wall));
+        }
+        drop(hive.delete_value(keys::VAULT, keys::VAULT_RENEWED, wall));
         // The only node has to vote and to run groups.
         let path = Object::Node(node).path();
         for name in [keys::PAUSED, "NodeWeight"] {
