@@ -42,7 +42,7 @@ pub const ABOUT: &str = "About";
 pub const RATE_LIMIT: &str = "AtMost";
 pub const COMMAND: &str = "Command";
 pub const USER: &str = "User";
-const WEBHOOK: &str = "Webhook";
+pub const WEBHOOK: &str = "Webhook";
 pub const HOST: &str = "Host";
 const SECRET: &str = "Secret";
 pub const TEXT_ONLY: &str = "TextOnly";
@@ -136,7 +136,7 @@ fn is_mail_address(address: &str) -> bool {
 }
 
 /// Provider of the health fault that reports a failed delivery.
-pub const FAULT_PROVIDER: &str = "quorate alerts";
+pub const FAULT_PROVIDER: &str = model::health::ALERTS_PROVIDER;
 
 pub fn fault_id(name: &str) -> String {
     format!("alert {}", name::truncate(name, 100))

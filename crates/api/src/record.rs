@@ -62,6 +62,10 @@ pub fn changes_a_record(command: &Command) -> bool {
     })
 }
 
+pub fn changes_a_file_checkpoint(command: &Command) -> bool {
+    writes_key(command, |path| RecordKind::of(path) == Some(RecordKind::FileCheckpoint))
+}
+
 /// Returns whether a registry command creates, changes or deletes a key whose path matches.
 pub(crate) fn writes_key(command: &Command, matches: impl Fn(&str) -> bool) -> bool {
     let Command::Registry(command) = command else { return false };

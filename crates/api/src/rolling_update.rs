@@ -8,6 +8,7 @@ use model::hive::Hive;
 pub const KEY: &str = "ClusterUpdateRun";
 /// Id of the health fault that reports a failed run.
 pub const FAULT_ID: &str = "cluster update";
+pub const ERROR: &str = "Error";
 const REVISION: &str = "Revision";
 
 /// The steps for one node, in order.
@@ -61,6 +62,10 @@ pub struct UpdateRun {
     pub error: String,
 }
 
+pub fn changes_run(command: &crate::command::Command) -> bool {
+    crate::record::writes_key(command, |path| model::fold::equals(path.trim_matches('\\'), KEY))
+}
+
 impl UpdateRun {
     pub const DEFAULT_REBOOT: &str = "systemctl reboot";
     pub const DEFAULT_SETTLE_MS: u64 = 10_000;
@@ -68,7 +73,7 @@ impl UpdateRun {
     /// Returns whether a run is in progress. Unlike [`UpdateRun::read`], this copies nothing.
     pub fn is_stored_as_active(hive: &Hive) -> bool {
         let texts = |name: &str| hive.value(KEY, name).map_or(&[][..], Value::texts);
-        !texts("Pending").is_empty() && texts("Error").iter().all(String::is_empty)
+        !texts("Pending").is_empty() && texts(ERROR).iter().all(String::is_empty)
     }
 
     /// Returns the node whose turn it is, unless the run has ended.
@@ -120,7 +125,7 @@ impl UpdateRun {
             step: UpdateStep::ALL.into_iter().find(|step| step.name() == text("Step"))?,
             failures: number("Failures")?,
             groups: list("Groups"),
-            error: text("Error"),
+            error: text(ERROR),
         })
     }
 
@@ -141,7 +146,7 @@ impl UpdateRun {
             ("Step", Value::Sz(self.step.name().into())),
             ("Failures", Value::Qword(self.failures)),
             ("Groups", Value::MultiSz(self.groups.clone())),
-            ("Error", Value::Sz(self.error.clone())),
+            (ERROR, Value::Sz(self.error.clone())),
         ]
     }
 

@@ -1,4 +1,4 @@
-//! Quorate's own control codes for disks. They are in the range that WSFC leaves to applications.
+//! Quorate's own control codes for disks and data. They are in the range that WSFC leaves to applications.
 
 /// Extends an online Physical Disk. The input is a [`GrowRequest`], and the output of a failure is its reason.
 pub const GROW: u32 = 0x0160_0006;
@@ -14,6 +14,11 @@ pub const CHECK_MACHINE_NEEDS: u32 = 0x0220_0015;
 pub const RESET_IMAGES: u32 = 0x0160_001A;
 /// For the type: returns the path that is the input, with its symbolic links resolved on the node.
 pub const RESOLVE_PATH: u32 = 0x0260_001E;
+/// For the type Generic Application: returns the identity of the directory or file whose path is the input.
+pub const IDENTIFY_DATA: u32 = 0x0260_0022;
+/// For the type PostgreSQL Replica: returns one byte for the replica on the node. The input is the id of its template's
+/// resource.
+pub const HAS_UNLOGGED_ROWS: u32 = 0x0260_0026;
 
 #[derive(Clone, PartialEq, Eq, Default, Debug)]
 #[non_exhaustive]

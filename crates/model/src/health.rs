@@ -14,6 +14,13 @@ pub const DESCRIPTION_UNITS_MAX: usize = 4_096;
 /// Maximum number of stored faults.
 pub const FAULTS_MAX: usize = 100;
 
+/// The provider of the fault that reports a failed delivery of an alert.
+pub const ALERTS_PROVIDER: &str = "quorate alerts";
+pub const POWER_AGENT_PROVIDER: &str = "power agent";
+pub const UPDATE_PROVIDER: &str = "quorate update";
+/// The providers whose descriptions quote the output of a program.
+pub const QUOTING_PROVIDERS: [&str; 3] = [ALERTS_PROVIDER, POWER_AGENT_PROVIDER, UPDATE_PROVIDER];
+
 const LABELS: [&str; 7] = ["Id", "ErrorType", "ErrorCode", "Description", "Provider", "Flags", "Reserved"];
 
 /// CLUSTER_HEALTH_FAULT. The cluster interprets only the id.

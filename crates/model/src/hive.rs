@@ -6,11 +6,13 @@
 
 mod builder;
 mod diff;
+mod filter;
 #[cfg(test)]
 mod tests;
 
 pub use builder::HiveBuilder;
 pub use diff::{ValueDiff, diff_subkeys, diff_values};
+pub use filter::{Earlier, ValueFilter};
 
 use crate::code::Win32Code;
 use crate::fold::{Folded, Probe, fold};

@@ -40,6 +40,7 @@ pub struct Client {
     connection: Arc<Connection>,
     request_timeout: Duration,
     pub(crate) consistency: Consistency,
+    pub(crate) as_reader: bool,
     pub(crate) reason: Option<Reason>,
     /// Set once a change requested through this client or a clone was executed, or may have been.
     pub(crate) changed: Arc<AtomicBool>,
@@ -85,6 +86,7 @@ impl Client {
             connection: Arc::new(connection),
             request_timeout: REQUEST_TIMEOUT,
             consistency: Consistency::Linearizable,
+            as_reader: false,
             reason: None,
             changed: Arc::default(),
             planning: Planning::default(),
@@ -104,6 +106,14 @@ impl Client {
     #[must_use]
     pub fn with_consistency(mut self, consistency: Consistency) -> Client {
         self.consistency = consistency;
+        self
+    }
+
+    /// Has queries and validations answered as for an account that can only read: without passwords, files and the
+    /// output of programs. That suits results which are passed on to others.
+    #[must_use]
+    pub fn with_reader_view(mut self) -> Client {
+        self.as_reader = true;
         self
     }
 

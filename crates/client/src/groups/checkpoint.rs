@@ -24,6 +24,7 @@ pub struct Checkpoint {
 /// Metadata of the last saved version of a file.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub struct SavedFile {
+    /// 0 for an account that may not read the file.
     pub bytes: u64,
     /// The permission bits.
     pub mode: u32,
@@ -143,16 +144,13 @@ fn file_checkpoint(key: &Key) -> Checkpoint {
         Some(Value::Sz(text)) => text.clone(),
         _ => String::new(),
     };
-    let saved = match value(FILE_CONTENT) {
-        Some(Value::Binary(content)) => Some(SavedFile {
-            bytes: content.len() as u64,
-            mode: if let Some(Value::Dword(mode)) = value(FILE_MODE) { *mode } else { 0 },
-            owner: text(FILE_OWNER),
-            group: text(FILE_GROUP),
-            at: key.last_write.clone(),
-        }),
-        _ => None,
-    };
+    let saved = value(FILE_CONTENT).map(|content| SavedFile {
+        bytes: if let Value::Binary(content) = content { content.len() as u64 } else { 0 },
+        mode: if let Some(Value::Dword(mode)) = value(FILE_MODE) { *mode } else { 0 },
+        owner: text(FILE_OWNER),
+        group: text(FILE_GROUP),
+        at: key.last_write.clone(),
+    });
     let path = key.path.rsplit('\\').next().unwrap_or_default().to_owned();
     Checkpoint { path, saved, problem: text(FILE_PROBLEM) }
 }

@@ -98,6 +98,7 @@ impl Client {
     }
 
     pub(crate) async fn findings(&self, request: ValidateRequest) -> Result<Vec<Finding>, Refusal> {
+        let request = ValidateRequest { as_reader: self.as_reader, ..request };
         let reply = self.call(request, async |mut rpc, request| rpc.validate(request).await).await?;
         Ok(reply.findings)
     }
@@ -290,7 +291,12 @@ impl Client {
     }
 
     fn query_request(&self, query: Query) -> QueryRequest {
-        QueryRequest { consistency: self.consistency as i32, query: Some(query), supposed: self.supposed() }
+        QueryRequest {
+            consistency: self.consistency as i32,
+            query: Some(query),
+            supposed: self.supposed(),
+            as_reader: self.as_reader,
+        }
     }
 
     pub(crate) fn unwrap_reply(&self, reply: QueryReply) -> Result<Wire, Refusal> {

@@ -32,6 +32,21 @@ impl CommittedBatch {
         self.commands.push((key, change));
     }
 
+    /// `change` gets the path of a key, the name of a value, and each of its contents.
+    pub(crate) fn map_values(&self, change: impl Fn(&str, &str, &mut Value)) -> CommittedBatch {
+        let mut batch = self.clone();
+        for (key, command) in &mut batch.commands {
+            match command {
+                BatchChange::SetValue { name, value, old } => {
+                    old.iter_mut().chain([value]).for_each(|value| change(key, name, value));
+                }
+                BatchChange::DeleteValue { name, old } => old.iter_mut().for_each(|value| change(key, name, value)),
+                BatchChange::CreateKey | BatchChange::DeleteKey => {}
+            }
+        }
+        batch
+    }
+
     /// Returns the changes at or below `root`, with paths relative to it; empty if there are none. A `CreateKey` record
     /// is inserted before a value whose key the preceding records do not select.
     pub fn below(&self, root: &str) -> Vec<BatchRecord> {

@@ -9,7 +9,8 @@ use model::message::{NamedObject, ObjectId};
 use model::property::{self, Syntax};
 use model::property_list::{ListedProperty, PropertyValue, encode_property_list};
 use model::{
-    FaultDomainId, GroupId, GroupSetId, Message, NetInterfaceId, NetworkId, NodeId, ResourceId, Value, message,
+    FaultDomainId, GroupId, GroupSetId, Message, NetInterfaceId, NetworkId, NodeId, ObjectKind, ResourceId, Value,
+    message,
 };
 
 /// CLUSTER_OBJECT_TYPE.
@@ -154,19 +155,33 @@ pub(crate) fn list_buffer<T: ToString>(items: impl IntoIterator<Item = T>) -> Ve
     buffer
 }
 
-/// Affinity rules and fault domains have no published flags; registry notifications cover them.
+/// The object type of each kind, and its flags for common and for private properties. Affinity rules and fault domains
+/// have no published flags; registry notifications cover them.
+const PROPERTY_FLAGS: [(ObjectKind, u32, [u64; 2]); 8] = {
+    use object_type::*;
+    [
+        (ObjectKind::Cluster, CLUSTER, [cluster_flag::COMMON_PROPERTY, cluster_flag::PRIVATE_PROPERTY]),
+        (ObjectKind::Node, NODE, [node_flag::COMMON_PROPERTY, node_flag::PRIVATE_PROPERTY]),
+        (ObjectKind::Group, GROUP, [group_flag::COMMON_PROPERTY, group_flag::PRIVATE_PROPERTY]),
+        (ObjectKind::Resource, RESOURCE, [resource_flag::COMMON_PROPERTY, resource_flag::PRIVATE_PROPERTY]),
+        (ObjectKind::ResourceType, RESOURCE_TYPE, [type_flag::COMMON_PROPERTY, type_flag::PRIVATE_PROPERTY]),
+        (ObjectKind::GroupSet, GROUP_SET, [group_set_flag::COMMON_PROPERTY, group_set_flag::PRIVATE_PROPERTY]),
+        (ObjectKind::Network, NETWORK, NETWORK_PROPERTY_FLAGS),
+        (ObjectKind::NetworkInterface, NETWORK_INTERFACE, NETWORK_PROPERTY_FLAGS),
+    ]
+};
+const NETWORK_PROPERTY_FLAGS: [u64; 2] = [network_flag::COMMON_PROPERTY, network_flag::PRIVATE_PROPERTY];
+
 pub(crate) fn property_flag(object: &Object, scope: PropertyScope) -> Option<u64> {
-    let (common, private) = match object {
-        Object::Cluster => (cluster_flag::COMMON_PROPERTY, cluster_flag::PRIVATE_PROPERTY),
-        Object::Node(_) => (node_flag::COMMON_PROPERTY, node_flag::PRIVATE_PROPERTY),
-        Object::Group(_) => (group_flag::COMMON_PROPERTY, group_flag::PRIVATE_PROPERTY),
-        Object::Resource(_) => (resource_flag::COMMON_PROPERTY, resource_flag::PRIVATE_PROPERTY),
-        Object::ResourceType(_) => (type_flag::COMMON_PROPERTY, type_flag::PRIVATE_PROPERTY),
-        Object::GroupSet(_) => (group_set_flag::COMMON_PROPERTY, group_set_flag::PRIVATE_PROPERTY),
-        Object::Network(_) | Object::NetInterface(_) => (network_flag::COMMON_PROPERTY, network_flag::PRIVATE_PROPERTY),
-        Object::AffinityRule(_) | Object::FaultDomain(_) => return None,
-    };
+    let (.., [common, private]) = PROPERTY_FLAGS.into_iter().find(|(kind, ..)| *kind == object.kind())?;
     Some(if scope == PropertyScope::Common { common } else { private })
+}
+
+/// Returns which properties the buffer of a notification lists, if any.
+pub(crate) fn notified_properties(notification: &Notification) -> Option<(ObjectKind, PropertyScope)> {
+    let (kind, _, flags) = PROPERTY_FLAGS.into_iter().find(|(_, of, _)| *of == notification.object_type)?;
+    let position = flags.iter().position(|flag| *flag == notification.flag)?;
+    Some((kind, [PropertyScope::Common, PropertyScope::Private][position]))
 }
 
 /// Returns an entry of a property list. A property that was reset is listed with its default.

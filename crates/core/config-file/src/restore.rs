@@ -24,7 +24,19 @@ pub fn restored_config(current: &Hive, backup: &Hive) -> Result<Hive, Refusal> {
     }
     keep_newer_resources(&mut target, current, backup)?;
     objects(current, keys::RESOURCES).try_for_each(|resource| disown_restored_files(&mut target, resource))?;
+    keep_checkpoints_of_templates(&mut target, current)?;
     Ok(target)
+}
+
+/// No file follows a template, so the cluster takes no new checkpoint for one. An older backup may list some.
+fn keep_checkpoints_of_templates(target: &mut Hive, current: &Hive) -> Result<(), Refusal> {
+    let groups = target.clone();
+    let is_template = |group: &&Key| matches!(group.value(api::copies::COPIES), Some(Value::Dword(1..)));
+    for resource in objects(&groups, keys::GROUPS).filter(is_template).flat_map(|group| list(group, keys::CONTAINS)) {
+        let path = [keys::RESOURCES, resource, keys::FILE_CHECKPOINTS].join("\\");
+        replace_tree(target, &path, current.key(&path))?;
+    }
+    Ok(())
 }
 
 fn restore_object(target: &mut Hive, class: &str, path: &str, saved: &Key) -> Result<(), Refusal> {

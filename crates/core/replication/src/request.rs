@@ -42,6 +42,8 @@ pub struct Context {
     pub is_in_maintenance: bool,
     /// There has never been a primary, and the first may continue the timeline of adopted data.
     pub is_adopting: bool,
+    /// While it is adopting, the subnets of the role's addresses.
+    pub client_subnets: Vec<String>,
     /// The ID of data that an administrator has given up.
     pub discard: Option<u64>,
     /// Where this replica's disks were last mounted.

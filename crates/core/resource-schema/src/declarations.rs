@@ -115,6 +115,8 @@ pub struct SecretRule {
     pub place: SecretPlace,
     /// The properties that become arguments of a program, which every user of the machine can see.
     pub command_lines: &'static [&'static str],
+    /// The texts that hold no password, whatever they are set to. Accounts that can only read get no others.
+    pub harmless: &'static [&'static str],
 }
 
 /// Where a type expects secrets. Beyond that, any property whose name suggests a password is treated as one.
@@ -141,8 +143,8 @@ impl SecretPlace {
 
 impl SecretRule {
     /// For a type that has neither secrets nor command lines.
-    pub(crate) const fn none(reason: &'static str) -> SecretRule {
-        SecretRule { place: SecretPlace::None(reason), command_lines: &[] }
+    pub(crate) const fn none(reason: &'static str, harmless: &'static [&'static str]) -> SecretRule {
+        SecretRule { place: SecretPlace::None(reason), command_lines: &[], harmless }
     }
 }
 

@@ -7,6 +7,7 @@
 
 mod built_in;
 pub mod control_codes;
+pub mod data_in_use;
 pub mod declarations;
 pub mod health_properties;
 mod leftover;
@@ -23,7 +24,7 @@ pub use built_in::{BuiltInType, CAN_BE_QUORUM, ResourceClass, data, find, implem
 pub use leftover::{LEFTOVER, Leftover, LeftoverRule, ResourceSettings};
 pub use name_error::NameError;
 pub use network_names::{NetworkNames, aliases};
-pub use secrets::{Secrets, is_command_line, is_password};
+pub use secrets::{Secrets, escape_secret, is_command_line, is_password};
 pub use start::Start;
 pub use types::BUILT_IN_TYPES;
 pub use types::cloud_witness::CLOUD_WITNESS;

@@ -1,7 +1,7 @@
 //! The secrets of one attempt, and the properties that have secrets or must not have any.
 
 use crate::built_in::{find, implementation};
-use crate::declarations::SecretPlace;
+use crate::declarations::{Data, SecretPlace};
 use model::secret::{self, MASK};
 
 #[derive(Clone, PartialEq, Default, Debug)]
@@ -37,6 +37,14 @@ pub fn is_password(type_name: &str, property: &str, text: &str) -> bool {
     (is_declared || secret::has_sensitive_name(property)) && secret::is_written_out(text)
 }
 
+/// Returns a secret as it is inserted into a property. In the XML of a domain it has to stay text.
+pub fn escape_secret(type_name: &str, property: &str, secret: &str) -> String {
+    let data = find(type_name).map(|known| known.safeguards.data);
+    let is_xml = matches!(data, Some(Data::DomainImages(xml)) if xml.eq_ignore_ascii_case(property));
+    let escaped = |c: char| if is_xml && "&<>'\"".contains(c) { format!("&#{};", u32::from(c)) } else { c.into() };
+    secret.chars().map(escaped).collect()
+}
+
 pub fn is_command_line(type_name: &str, property: &str) -> bool {
     let names = find(type_name).map_or(&[][..], |known| known.safeguards.secrets.command_lines);
     names.iter().any(|name| name.eq_ignore_ascii_case(property))
@@ -52,6 +60,12 @@ mod tests {
         assert!(is_password("ocf:heartbeat:db2", "dbpw", "x") && !is_password("Generic Script", "dbpw", "x"));
         assert!(is_password("Fax", "Password", "x") && !is_password("Fax", "User", "x"));
         assert!(!is_password("Physical Disk", "LuksPassphrase", "${secret:luks}"));
+    }
+
+    #[test]
+    fn secret_stays_text_in_a_definition() {
+        assert_eq!(escape_secret("Libvirt Domain", "DomainXml", "x' a='<"), "x&#39; a=&#39;&#60;");
+        assert_eq!(escape_secret("Container", "Environment", "x' a='<"), "x' a='<");
     }
 
     #[test]

@@ -46,6 +46,7 @@ pub(super) fn properties(spec: &RoleSpec, database: &Database) -> Result<Vec<Ass
     Ok(vec![
         assignment("CommandLine", &start),
         assignment("CurrentDirectory", data),
+        assignment("DataDirectory", data),
         assignment("Shell", "/bin/sh"),
         assignment("User", "postgres"),
         assignment("HealthCheck", &format!("{FIND_BINARIES} && {HEALTH_CHECK}")),

@@ -59,6 +59,14 @@ impl ClientApi {
         NodeId(self.settings.node_id)
     }
 
+    /// Returns a handle whose states are, or are not, those for accounts that can only read.
+    #[must_use]
+    pub fn with_filter(&self, is_filtered: bool) -> ClientApi {
+        let mut api = self.clone();
+        api.router.latest = api.router.latest.with_filter(is_filtered);
+        api
+    }
+
     /// Returns whether `state` lists this run of the service as a member, rather than an earlier one or none.
     pub fn is_member(&self, state: &State) -> bool {
         state.active_incarnation(self.me()) == Some(self.incarnation)

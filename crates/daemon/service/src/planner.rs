@@ -3,6 +3,7 @@
 
 use crate::finding::finding;
 use crate::runtime::display::{group_name, node_name};
+use crate::runtime::published_state::PublishedState;
 use crate::system::clock::wall_time;
 use cluster_state::State;
 use cluster_state::plan::NodeLoss;
@@ -19,7 +20,8 @@ const CONCURRENT_PLANS_MAX: usize = 2;
 #[derive(Clone)]
 pub struct Planner {
     permits: Arc<Semaphore>,
-    cache: Arc<Mutex<Option<CachedLosses>>>,
+    /// One for the whole state and one for the filtered state, because losses quote it.
+    caches: Arc<[Mutex<Option<CachedLosses>>; 2]>,
 }
 
 /// Effects of each node's loss, with the state they were computed from.
@@ -30,7 +32,7 @@ struct CachedLosses {
 
 impl Default for Planner {
     fn default() -> Planner {
-        Planner { permits: Arc::new(Semaphore::new(CONCURRENT_PLANS_MAX)), cache: Arc::default() }
+        Planner { permits: Arc::new(Semaphore::new(CONCURRENT_PLANS_MAX)), caches: Arc::default() }
     }
 }
 
@@ -41,8 +43,8 @@ impl Planner {
         spawn_blocking(plan).await.ok()
     }
 
-    pub async fn losses(&self, state: &State) -> Arc<Vec<NodeLoss>> {
-        let mut cache = self.cache.lock().await;
+    pub async fn losses(&self, published: &PublishedState) -> Arc<Vec<NodeLoss>> {
+        let (state, mut cache) = (&published.state, self.caches[usize::from(published.is_filtered)].lock().await);
         if let Some(cached) = cache.as_ref().filter(|cached| state.has_same_placement(&cached.state)) {
             return Arc::clone(&cached.losses);
         }

@@ -60,6 +60,8 @@ const SLOT_SYNCHRONIZATION: [(&str, &str); 2] = [("hot_standby_feedback", "on"),
 
 pub(crate) const ALTER_SYSTEM_FILE: &str = "postgresql.auto.conf";
 pub(crate) const LAST_WORKING_FILE: &str = "last-working.conf";
+/// Has the path of the administrator's pg_hba.conf.
+pub(crate) const RULES_POINTER_FILE: &str = "hba-file";
 
 /// What the main file has besides the settings of the role.
 #[derive(Clone, Copy, PartialEq, Eq, Default)]
@@ -116,7 +118,7 @@ pub(crate) fn quote(value: &str) -> String {
 pub(crate) fn lines<'a>(settings: impl IntoIterator<Item = (&'a str, &'a str)>) -> String {
     settings
         .into_iter()
-        .flat_map(|(name, value)| [name.into(), " = ".into(), quote(value), "\n".into()])
+        .flat_map(|(name, value)| [name.into(), " = ".into(), quote(value).replace('\n', "\\n"), "\n".into()])
         .collect::<Vec<String>>()
         .concat()
 }
@@ -178,7 +180,7 @@ impl Config {
     }
 
     /// Debian keeps the configuration of /var/lib/postgresql/15/main in /etc/postgresql/15/main.
-    fn administrators_file(&self) -> PathBuf {
+    pub(crate) fn administrators_file(&self) -> PathBuf {
         let own = self.data_directory.join("postgresql.conf");
         let debian =
             own.strip_prefix("/var/lib").ok().filter(|_| !own.exists()).map(|rest| Path::new("/etc").join(rest));
@@ -230,9 +232,11 @@ impl Config {
     }
 
     pub(crate) fn client_rules(&self, from_property: &[String]) -> Result<String> {
-        Ok(from_property.join("\n")
-            + "\n"
-            + &read_if_present(&self.administrators_file().with_file_name("pg_hba.conf"))?)
+        // While it is not known which file has them, none of the administrator's rules holds.
+        let file = read_if_present(&self.local_directory().join(RULES_POINTER_FILE))?;
+        let from_file = if file.is_empty() { file } else { read_if_present(file.as_ref())? };
+        // The empty line keeps a final backslash from swallowing the first of them.
+        Ok(from_property.join("\n") + "\n\n" + &from_file)
     }
 
     pub(crate) fn write_hba_file(&self, client_rules: &str) -> Result<()> {

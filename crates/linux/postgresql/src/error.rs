@@ -37,6 +37,10 @@ pub enum Error {
     PortInUse(u16),
     #[error("another replica uses its data directory; if nodes share a file system, put {{node}} in DataDirectory")]
     Shared,
+    #[error(
+        "its rule `{0}` would admit clients on every network of the node; narrow the rule, or set listen_addresses in the property Settings"
+    )]
+    WiderAccess(String),
     #[error("{program} failed: {reason}")]
     Program { program: &'static str, reason: String },
     #[error(transparent)]

@@ -7,7 +7,7 @@ use crate::error::{Error, Result, WithPath};
 use os::{Program, ProgramError};
 use rustix::process::{Pid, Signal, kill_process_group};
 use std::env;
-use std::path::PathBuf;
+use std::path::{Path, PathBuf};
 use std::process::Stdio;
 use tokio::io::{AsyncBufReadExt, BufReader};
 use tokio::process::Command;
@@ -86,6 +86,13 @@ impl Programs {
         let arguments =
             ["-C", name, "-D", &data, "-c", &format!("config_file={file}"), "-c", &format!("data_directory={data}")];
         self.output("postgres", &arguments).await
+    }
+
+    /// Like [`Programs::configured_value`], for a server that is started with the directory of this file.
+    pub async fn value_in(&self, data: &DataDirectory, file: &Path, name: &str) -> Result<String> {
+        let (directory, data) = (file.parent().unwrap_or(file).to_string_lossy(), data.path.display());
+        let (file, data) = (format!("config_file={}", file.display()), format!("data_directory={data}"));
+        self.output("postgres", &["-C", name, "-D", &directory, "-c", &file, "-c", &data]).await
     }
 
     pub async fn control(&self, data: &DataDirectory) -> Result<Control> {

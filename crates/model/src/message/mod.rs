@@ -10,6 +10,7 @@
 
 mod argument;
 mod catalogue;
+mod for_readers;
 mod redaction;
 mod refused;
 mod table;
@@ -17,6 +18,7 @@ mod table_macro;
 
 pub use argument::{CountUnit, MessageArg, NamedObject, ObjectId, ToMessageArg, capitalized};
 pub use catalogue::{EVENTS, EventKind, event_kind};
+pub use for_readers::HIDDEN;
 pub use refused::Refused;
 pub use table::MessageKind;
 

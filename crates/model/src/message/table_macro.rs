@@ -35,6 +35,14 @@ macro_rules! message_table {
                 }
             }
 
+            /// Returns the names of [`MessageKind::args`]; none if the row is unknown.
+            pub(super) fn arg_names(&self) -> &'static [&'static str] {
+                match self {
+                    MessageKind::Words { .. } | MessageKind::Unknown { .. } => &[],
+                    $(MessageKind::$name { .. } => &[$(stringify!($field)),*],)*
+                }
+            }
+
             /// What was kept. A row that this version does not have stays as it is.
             pub fn from_args(number: u32, facts: Vec<MessageArg>) -> MessageKind {
                 match number {

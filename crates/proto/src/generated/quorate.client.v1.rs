@@ -269,6 +269,9 @@ pub struct QueryRequest {
     /// The query is answered as if these steps had been carried out in order and the cluster had settled. Nothing changes.
     #[prost(message, repeated, tag = "760")]
     pub supposed: ::prost::alloc::vec::Vec<Supposition>,
+    /// Answer as for an account that can only read, whatever the caller's rights are.
+    #[prost(bool, tag = "1100")]
+    pub as_reader: bool,
     #[prost(
         oneof = "query_request::Query",
         tags = "2, 3, 4, 5, 6, 7, 8, 9, 10, 11, 12, 13, 14, 15, 160, 161, 120, 121, 122, 123, 180, 370, 371, 340, 300, 301, 302, 303, 380, 381, 383, 384, 761, 762, 763, 780, 900, 901, 1000"
@@ -1536,6 +1539,9 @@ pub struct ValidateRequest {
     /// Accept findings from the last minute, for callers that ask frequently.
     #[prost(bool, tag = "500")]
     pub recent: bool,
+    /// As in QueryRequest.
+    #[prost(bool, tag = "1100")]
+    pub as_reader: bool,
 }
 #[derive(Clone, PartialEq, ::prost::Message)]
 pub struct ValidateReply {

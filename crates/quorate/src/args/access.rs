@@ -15,10 +15,8 @@ pub(crate) enum AccessCommand {
     List,
     /// Allow an account to read or change the cluster
     ///
-    /// Grants are cumulative, but a blocked account stays blocked. While the list is empty, only root and the service's
-    /// user may use the service's socket, but anyone who can reach a client port opened in the settings (client_listen)
-    /// has full access. Once the list has entries, callers on that port get the rights of Everyone and of S-1-5-7
-    /// (anonymous users).
+    /// Grants are cumulative, but a blocked account stays blocked. Callers on a client port that the settings open
+    /// (client_listen) get the rights of Everyone and of S-1-5-7 (anonymous users).
     Grant {
         #[command(flatten)]
         #[serde(flatten)]
@@ -75,7 +73,7 @@ pub(crate) struct AccountName {
 #[derive(ValueEnum, Deserialize, Clone, Copy, PartialEq, Eq, Debug)]
 #[serde(rename_all = "kebab-case")]
 pub(crate) enum GrantedRights {
-    /// View everything, including the cluster database
+    /// View all states and events, and the settings that cannot hold a password
     Read,
     /// Also start, stop, restart and move groups and resources, and pause, drain and resume nodes
     Operate,

@@ -327,10 +327,14 @@ pub(crate) enum Command {
         #[arg(long, value_name = "NODE", requires = "objects")]
         on: Option<String>,
     },
-    /// Write one archive with the status, events, configuration and logs of all nodes, without secrets
+    /// Write one archive with the status, events and configuration, without secrets
     Report {
         /// File to write [default: quorate-report-TIME.tar.gz]
         file: Option<PathBuf>,
+        /// Add the logs of all nodes and resources, command lines and variables, which can all hold passwords
+        #[arg(long)]
+        #[serde(default)]
+        private: bool,
     },
     /// Print a one-time URL that logs a browser in to the web console, or set up HTTPS
     ///

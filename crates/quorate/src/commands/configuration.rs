@@ -14,7 +14,7 @@ use crate::render;
 use crate::shell;
 use crate::view::{ChangeView, ConfigurationView};
 use crate::wait::{self, GroupGoal};
-use client::{Change, Refusal, Reply, Win32Code, raw};
+use client::{Change, Refusal, Reply, Rights, Win32Code, raw};
 use config_file::{DesiredConfig, DisplayedValue, ValueDiff};
 use config_file::{
     DiffFormatter, ObjectDiff, PlannedCommand, Position, desired_config, difference, plan_steps, revert_change,
@@ -143,6 +143,21 @@ async fn history_with(session: &Session<'_>, number: u64) -> Result<Vec<Change>,
     }
 }
 
+/// A value that is masked for this account may well be the one in the file.
+fn check_comparable(objects: &[api::history::ChangedObject]) -> Result<(), Failure> {
+    let is_masked = |value: &model::Value| value.texts().iter().any(|text| text.contains(model::secret::MASK));
+    for object in objects {
+        if let Some(value) =
+            object.values.iter().find(|value| value.after.is_some() && value.before.iter().any(is_masked))
+        {
+            let message =
+                format!("{} of \"{}\" may hold a secret, so comparing it needs full access", value.name, object.name);
+            return Err(Failure::refused(Win32Code::ERROR_ACCESS_DENIED, message).next("quorate access list"));
+        }
+    }
+    Ok(())
+}
+
 /// Refusal codes caused by the content of a file rather than by the state of the cluster.
 const INVALID_FILE_CODES: &[Win32Code] = &[
     Win32Code::ERROR_INVALID_PARAMETER,
@@ -189,11 +204,15 @@ impl Source {
             Source::Change(number) => history_with(session, *number).await?,
         };
         let current = session.client.configuration().await?;
-        let owner = NodeId(session.client.status().await?.node_id);
+        let status = session.client.status().await?;
+        let owner = NodeId(status.node_id);
         let DesiredConfig { hive: target, positions, unpruned, group_states, warnings } =
             self.target(&current, &changes)?;
         warnings.iter().for_each(|warning| session.output.warn(warning));
         let objects = difference(&current, &target);
+        if !Rights::from_bits(status.access).allows(Rights::CHANGE) {
+            check_comparable(&objects)?;
+        }
         let mut describer = DiffFormatter::new(&target);
         describer.add_names(&objects);
         Ok(ApplyPlan {

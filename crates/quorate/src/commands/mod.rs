@@ -118,7 +118,7 @@ async fn dispatch(session: &Session<'_>, command: Command) -> Result<Outcome, Fa
         Command::Secret(command) => secret::run(session, command).await,
         Command::Task(command) => workloads::task::run(session, command).await,
         Command::Wait { objects, state, on } => monitoring::wait::run(session, &objects, state, on).await,
-        Command::Report { file } => monitoring::report::run(session, file).await,
+        Command::Report { file, private } => monitoring::report::run(session, file, private).await,
         Command::Timeline { group, limit } => monitoring::trends::timeline(session, group.as_deref(), limit).await,
         Command::Trends => monitoring::trends::trends(session).await,
         Command::Search { text, limit } => search::run(session, &text, limit).await,

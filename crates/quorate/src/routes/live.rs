@@ -12,7 +12,9 @@ use axum::Extension;
 use axum::body::{Body, Bytes};
 use axum::http::header::CONTENT_TYPE;
 use axum::response::{IntoResponse, Response};
-use client::{AccountNames, Client, Consistency, EventsQuery, Notification, Refusal, Watch, Win32Code, object_type};
+use client::{
+    AccountNames, Client, Consistency, EventsQuery, Notification, Refusal, Rights, Watch, Win32Code, object_type,
+};
 use serde::Serialize;
 use serde_json::{Value as Json, json};
 use service::WebSession;
@@ -48,7 +50,11 @@ type Lines = mpsc::Sender<Result<Bytes, Infallible>>;
 pub(super) async fn handle(Extension(session): Extension<WebSession>) -> Response {
     let (lines, receiver) = mpsc::channel(QUEUED_LINES_MAX);
     tokio::spawn(async move {
-        if let Err(refusal) = follow(session, &lines).await {
+        let result = tokio::select! {
+            result = follow(session.clone(), &lines) => result,
+            refusal = session.revoked(Rights::READ) => Err(refusal),
+        };
+        if let Err(refusal) = result {
             let failure = Failure::from(refusal);
             drop(send(&lines, "refusal", &failure.view()).await);
         }

@@ -14,7 +14,6 @@ use tokio::signal::unix::{SignalKind, signal};
 use tokio::sync::watch;
 use tokio::time::{sleep, timeout};
 
-const NODE_PLACEHOLDER: &str = "{node}";
 const HEARTBEAT_INTERVAL: Duration = Duration::from_millis(500);
 /// A server that is still recovering after this time counts as started. A wrong setting makes it exit sooner.
 const START_GRACE: Duration = Duration::from_secs(3);
@@ -110,9 +109,9 @@ fn read_config() -> Result<Config, Failure> {
     let data = property(schema::DATA_DIRECTORY);
     Ok(Config {
         node: variable("QUORATE_NODE_ID").parse()?,
-        data_directory: data.replace(NODE_PLACEHOLDER, &variable("QUORATE_NODE")).into(),
+        data_directory: data.replace(schema::NODE_PLACEHOLDER, &variable("QUORATE_NODE")).into(),
         // Nodes that need a directory each may also share that of the default socket.
-        has_default_socket: !data.contains(NODE_PLACEHOLDER),
+        has_default_socket: !data.contains(schema::NODE_PLACEHOLDER),
         bin_directory: optional(schema::BIN_DIRECTORY).map(PathBuf::from),
         config_file: optional(schema::CONFIG_FILE).map(PathBuf::from),
         port: property(schema::PORT).parse()?,

@@ -5,7 +5,7 @@ use crate::config_error::ConfigError;
 use crate::context::resource_limit::ResourceLimit;
 use crate::exec::command_line::split_command_line;
 use crate::exec::{health_check, process_settings};
-use crate::types::{container, generic_application, ip_address, physical_disk, postgresql};
+use crate::types::{container, file_share, generic_application, ip_address, physical_disk, postgresql};
 use model::{Subnet, property, secret};
 use resource_schema::ocf::AgentName;
 use resource_schema::{ADDRESS_TYPES, Start, check_service_name, types as schema};
@@ -42,6 +42,7 @@ pub fn check_property(start: &Start, name: &str, subnets: &[Subnet]) -> Result<(
             "LuksPassphrase has to refer to a secret, such as ${secret:luks}: the database would keep anything else in clear",
         ))?,
         (DISK, schema::physical_disk::LOGICAL_VOLUMES) => drop(physical_disk::logical_volumes(start)?),
+        (FILE_SHARE, schema::file_share::STATE_DIRECTORY) => drop(file_share::smb::state_directory(start)?),
         (POSTGRESQL, _) => postgresql::check_property(start, name)?,
         (_, "StopSignal") => drop(generic_application::parse_stop_signal(text)?),
         (_, "HealthCheck") => health_check::check_syntax(text)?,
@@ -83,6 +84,8 @@ pub fn requirements(start: &Start) -> Vec<Requirement> {
     let all = match resource_schema::find(&start.type_name).map(|known| known.implementation) {
         Some(APPLICATION | TASK) => {
             let first_word = split_command_line(start.text("CommandLine")).ok().map(|mut words| words.swap_remove(0));
+            // What looks like a variable may be a password, and findings are shown to readers.
+            let first_word = first_word.filter(|word| !word.contains('='));
             let program = if start.text("Shell").is_empty() {
                 ("program", first_word.unwrap_or_default())
             } else {

@@ -43,13 +43,14 @@ fn access_list_limits_handles() {
         let administrator = OpenCluster(&local);
         assert!(!administrator.is_invalid(), "{:?}", GetLastError());
 
-        // Without an access list, the node's settings decide what the TCP port allows.
+        assert_eq!(open(&remote, MAXIMUM_ALLOWED), Err(ERROR_ACCESS_DENIED));
+        assert_eq!(set(administrator, ANONYMOUS, ALL, ALLOW), 0);
         let (before, granted) = open(&remote, MAXIMUM_ALLOWED).expect("the port is open");
         assert_eq!(granted, GENERIC_ALL.0);
         let group = CreateClusterGroup(before, w!("Before"));
         assert!(!group.is_invalid(), "{:?}", GetLastError());
 
-        // The first entry locks out every other account.
+        assert_eq!(set(administrator, ANONYMOUS, 0, DELETE), 0);
         assert_eq!(set(administrator, w!("root"), ALL, ALLOW), 0);
         assert_eq!(open(&remote, MAXIMUM_ALLOWED), Err(ERROR_ACCESS_DENIED));
         assert_eq!(OnlineClusterGroup(group, None), ERROR_ACCESS_DENIED.0, "a handle that was opened before");
@@ -77,11 +78,11 @@ fn access_list_limits_handles() {
         assert_eq!(GetClusterGroupState(read, None, None), ClusterGroupStateUnknown);
         assert_eq!(GetLastError(), ERROR_ACCESS_DENIED);
 
-        // Removing the last entry removes the list.
+        // Removing the last entry opens nothing.
         for account in [ANONYMOUS, w!("Everyone"), w!("root")] {
             assert_eq!(set(administrator, account, 0, DELETE), 0);
         }
-        assert_eq!(open(&remote, GENERIC_ALL.0).map(|(_, granted)| granted), Ok(GENERIC_ALL.0));
+        assert_eq!(open(&remote, MAXIMUM_ALLOWED), Err(ERROR_ACCESS_DENIED));
     }
     let events = services.text(1, &["-o", "json", "events", "--limit", "0"]);
     assert!(events.contains("was set to S-1-22-1-0 full, S-1-5-7 read; before: "), "{events}");

@@ -201,6 +201,7 @@ fn c_program_survives_service_failure() {
     let libraries = library_dir("calls-on");
     let program = compile("calls_on.c", &libraries, LANGUAGES[0]);
     let services = start_cluster("clusapi-calls-on", 3);
+    services.text(1, &["access", "grant", "S-1-5-7", "full"]);
     // Connect first over TCP, then through the Unix socket of n1, which is killed.
     for (cluster, connected) in [(services.client_address.clone(), 3), (services.dir.display().to_string(), 1)] {
         let mut program = Command::new(&program);

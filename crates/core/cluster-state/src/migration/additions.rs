@@ -49,6 +49,9 @@ const PRIVATE_PROPERTIES: &[(u16, &str, &str)] = &[
     (4, postgresql::TYPE.name, "MaximumReplayLag"),
     (4, virtual_machine::TYPE.name, "HealthCheckGrace StorageInUse"),
     (5, generic_service::TYPE.name, "UnitType"),
+    (5, file_share::TYPE.name, "DataInUse"),
+    (5, generic_application::TYPE.name, "DataInUse"),
+    (5, virtual_machine::TYPE.name, "DataInUse"),
     (5, power_agent::TYPE.name, "SeenOn TestedAgent"),
     (5, scheduled_task::TYPE.name, "FirstTimeZone TimeZone"),
 ];

@@ -5,6 +5,7 @@ pub(crate) mod causes;
 mod changes;
 mod effective;
 pub(crate) mod file_share;
+pub mod for_readers;
 pub(crate) mod network_names;
 pub(crate) mod nodes;
 pub(crate) mod power_agents;

@@ -52,7 +52,11 @@ const SAFEGUARDS: Safeguards = Safeguards {
         cases: crate::types::generic_script::STOP_CASES,
     },
     data: Data::Unknown("the script or agent decides"),
-    secrets: SecretRule { place: SecretPlace::Parameters, command_lines: &[] },
+    secrets: SecretRule {
+        place: SecretPlace::Parameters,
+        command_lines: &[],
+        harmless: &["Leftover", "cidr_netmask", "device", "directory", "fstype", "ip", "nic", "port"],
+    },
     serving: Serving::OwnCheck,
 };
 

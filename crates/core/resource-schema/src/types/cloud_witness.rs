@@ -26,7 +26,11 @@ const SAFEGUARDS: Safeguards = Safeguards {
         cases: &[StopCase::usually("nothing", Proof::None("it runs nothing"))],
     },
     data: Data::None("the cluster service keeps the record of the witness"),
-    secrets: SecretRule { place: SecretPlace::Encrypted(&["PrimaryKey", "PrimaryToken"]), command_lines: &[] },
+    secrets: SecretRule {
+        place: SecretPlace::Encrypted(&["PrimaryKey", "PrimaryToken"]),
+        command_lines: &[],
+        harmless: &["AccountName", "ContainerName", "EndpointInfo", "Provider", "Region"],
+    },
     serving: Serving::None("it has no clients; `quorate validate` tries the storage"),
 };
 

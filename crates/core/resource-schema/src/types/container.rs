@@ -33,6 +33,7 @@ const SAFEGUARDS: Safeguards = Safeguards {
     secrets: SecretRule {
         place: SecretPlace::Environment,
         command_lines: &["Command", "HealthCheck", "Image", "Options"],
+        harmless: &["Engine", "Image"],
     },
     serving: Serving::HealthCheck,
 };

@@ -29,6 +29,7 @@ const SAFEGUARDS: Safeguards = Safeguards {
     secrets: SecretRule {
         place: SecretPlace::None("the configuration of DRBD has them"),
         command_lines: &["MountPoints", "MountOptions"],
+        harmless: &["DrbdResource", "MountOptions", "MountPoints"],
     },
     serving: Serving::BuiltIn("the disk is mounted, and this node's replica is up to date"),
 };

@@ -2,6 +2,7 @@
 
 use crate::NameError;
 use crate::built_in::BuiltInType;
+use crate::data_in_use::{DATA_IN_USE, GIVE_UP_DATA};
 use crate::declarations::{Data, Proof, Runs, Safeguards, SecretPlace, SecretRule, Serving, StopCase, StopProof};
 use crate::leftover::{Leftover, LeftoverRule, ResourceSettings};
 use model::property::Range::Any;
@@ -11,6 +12,7 @@ pub const TYPE: BuiltInType = BuiltInType {
     private: &[
         list(FILE_SHARE_ADDRESSES, "SMB: the addresses to listen on; if empty, those of its group"),
         list(CLIENTS, "who may use it: 10.0.0.0/24, host names; required for NFS; for SMB, everyone if empty"),
+        DATA_IN_USE,
         dword(MAX_USERS, ALL_BITS, Any, "SMB: maximum number of simultaneous connections"),
         list(
             OPTIONS,
@@ -33,6 +35,7 @@ pub const TYPE: BuiltInType = BuiltInType {
             "SMB: directory for the server's databases, such as one on the group's disk; if empty, a local directory on the node",
         ),
     ],
+    optional: &[GIVE_UP_DATA],
     ..BuiltInType::new(FILE_SHARE, "file-share", SAFEGUARDS)
 };
 
@@ -53,6 +56,17 @@ const SAFEGUARDS: Safeguards = Safeguards {
     secrets: SecretRule {
         place: SecretPlace::None("the server authenticates its clients"),
         command_lines: &["Options"],
+        harmless: &[
+            "Addresses",
+            "Clients",
+            DATA_IN_USE.name,
+            "Path",
+            "Protocol",
+            "Remark",
+            "ServerName",
+            "ShareName",
+            "StateDirectory",
+        ],
     },
     serving: Serving::BuiltIn("the server has the share, and the directory is there"),
 };
@@ -100,12 +114,13 @@ pub(crate) const SHARE_NAME_FORBIDDEN: &str = "\\/[]:|<>+=;,*?\"%";
 
 /// Validates a share name: Windows' rules apply, and names that are special to Samba are rejected.
 pub fn check_share_name(name: &str) -> Result<(), NameError> {
-    const RESERVED: [&str; 5] = ["global", "homes", "printers", "print$", "ipc$"];
+    const RESERVED: [&str; 6] = ["global", "globals", "homes", "printers", "print$", "ipc$"];
     let is_bad = |c: char| c.is_control() || SHARE_NAME_FORBIDDEN.contains(c);
     match name {
         "" => Err(NameError::NotSet(SHARE_NAME)),
         _ if name.chars().count() > 80 || name.contains(is_bad) => Err(NameError::InvalidShare(name.to_owned())),
-        _ if RESERVED.iter().any(|reserved| name.eq_ignore_ascii_case(reserved)) => {
+        // Samba ignores spaces when it compares names.
+        _ if RESERVED.iter().any(|reserved| name.replace(' ', "").eq_ignore_ascii_case(reserved)) => {
             Err(NameError::ReservedShare(name.to_owned()))
         }
         _ => Ok(()),

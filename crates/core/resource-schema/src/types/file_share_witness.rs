@@ -23,7 +23,7 @@ const SAFEGUARDS: Safeguards = Safeguards {
         cases: &[StopCase::usually("nothing", Proof::None("it runs nothing"))],
     },
     data: Data::None("the cluster service keeps the record of the witness"),
-    secrets: SecretRule::none("the nodes mount the share themselves"),
+    secrets: SecretRule::none("the nodes mount the share themselves", &["SharePath"]),
     serving: Serving::BuiltIn("the directory is writable"),
 };
 

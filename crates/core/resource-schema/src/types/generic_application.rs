@@ -1,6 +1,7 @@
 //! `Generic Application`: any program that stays in the foreground.
 
 use crate::built_in::BuiltInType;
+use crate::data_in_use::{DATA_IN_USE, GIVE_UP_DATA};
 use crate::declarations::{Data, Runs, Safeguards, SecretPlace, SecretRule, Serving, StopCase, StopProof};
 use crate::health_properties::{HEALTH_CHECK, HEALTH_CHECK_TIMEOUT, STARTUP_TIME};
 use crate::leftover::{Leftover, LeftoverRule};
@@ -12,6 +13,7 @@ pub const TYPE: BuiltInType = BuiltInType {
         text("CommandLine", "the program and its arguments").required(),
         CPU_LIMIT,
         text("CurrentDirectory", "the working directory of the program").required(),
+        DATA_IN_USE,
         ENVIRONMENT,
         GROUP,
         HEALTH_CHECK,
@@ -25,13 +27,17 @@ pub const TYPE: BuiltInType = BuiltInType {
         dword("UseNetworkName", 0, SWITCH, "the program sees the network name of its group as its host name"),
         USER,
     ],
-    optional: &[dword(
-        TERMINATE_DELAY,
-        TERMINATE_DELAY_MS as u64,
-        Range::Any,
-        "how long the program may take to exit after StopSignal before it gets SIGKILL",
-    )
-    .unit("ms")],
+    optional: &[
+        text(DATA_DIRECTORY, "the directory with its data; it starts on no other data than it has last used"),
+        GIVE_UP_DATA,
+        dword(
+            TERMINATE_DELAY,
+            TERMINATE_DELAY_MS as u64,
+            Range::Any,
+            "how long the program may take to exit after StopSignal before it gets SIGKILL",
+        )
+        .unit("ms"),
+    ],
     controls: &[crate::control_codes::SEND_SIGNAL],
     can_be_copied: true,
     ..BuiltInType::new("Generic Application", "generic-application", SAFEGUARDS)
@@ -43,11 +49,25 @@ const SAFEGUARDS: Safeguards = Safeguards {
         leftover: LeftoverRule::Always(Leftover::Nothing),
         cases: &[StopCase::PROCESSES],
     },
-    data: Data::Unknown("the program decides"),
-    secrets: SecretRule { place: SecretPlace::Environment, command_lines: &["CommandLine", "HealthCheck"] },
+    data: Data::Directory(DATA_DIRECTORY),
+    secrets: SecretRule {
+        place: SecretPlace::Environment,
+        command_lines: &["CommandLine", "HealthCheck"],
+        harmless: &[
+            "CurrentDirectory",
+            DATA_DIRECTORY,
+            DATA_IN_USE.name,
+            "Group",
+            "Limits",
+            "Shell",
+            "StopSignal",
+            "User",
+        ],
+    },
     serving: Serving::HealthCheck,
 };
 
+pub const DATA_DIRECTORY: &str = "DataDirectory";
 pub const STOP_SIGNAL: &str = "StopSignal";
 pub const TERMINATE_DELAY: &str = "TerminateDelay";
 pub const TERMINATE_DELAY_MS: u32 = 5_000;

@@ -23,7 +23,7 @@ pub const TYPE: BuiltInType = BuiltInType {
 const SAFEGUARDS: Safeguards = Safeguards {
     stop_proof: StopProof { runs: Runs::Anywhere, leftover: LeftoverRule::Depends(leftover), cases: STOP_CASES },
     data: Data::Unknown("the script or agent decides"),
-    secrets: SecretRule::none("it has only the properties that you add"),
+    secrets: SecretRule::none("it has only the properties that you add", &["Leftover", "ScriptFilepath"]),
     serving: Serving::OwnCheck,
 };
 

@@ -53,7 +53,7 @@ const SAFEGUARDS: Safeguards = Safeguards {
         ],
     },
     data: Data::Unknown("the unit decides"),
-    secrets: SecretRule::none("the unit has its own"),
+    secrets: SecretRule::none("the unit has its own", &["Leftover", "ServiceName", "UnitType"]),
     serving: Serving::None("systemd only tells whether the unit is active"),
 };
 

@@ -52,7 +52,10 @@ const SAFEGUARDS: Safeguards = Safeguards {
         cases: &[StopCase::usually("the address on the interface", Proof::Gate)],
     },
     data: Data::None("its properties are all that it has"),
-    secrets: SecretRule::none("an address is public"),
+    secrets: SecretRule::none(
+        "an address is public",
+        &["Address", "DhcpAddress", "DhcpServer", "DhcpSubnetMask", "Network", "SubnetMask"],
+    ),
     serving: Serving::BuiltIn("the address is on its interface"),
 };
 

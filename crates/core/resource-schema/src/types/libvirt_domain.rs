@@ -40,6 +40,7 @@ const SAFEGUARDS: Safeguards = Safeguards {
     secrets: SecretRule {
         place: SecretPlace::None("the definition can refer to a secret for the password of a console"),
         command_lines: &["HealthCheck", "TpmState"],
+        harmless: &["StorageInUse", "TpmState"],
     },
     serving: Serving::HealthCheck,
 };

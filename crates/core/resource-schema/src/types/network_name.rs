@@ -59,7 +59,10 @@ const SAFEGUARDS: Safeguards = Safeguards {
         cases: &[StopCase::usually("the DNS record", Proof::None("the next owner replaces the record"))],
     },
     data: Data::None("its properties are all that it has"),
-    secrets: SecretRule::none("the key for DNS updates is no property of it"),
+    secrets: SecretRule::none(
+        "the key for DNS updates is no property of it",
+        &["Aliases", "DnsName", "DnsRecords", "DnsSuffix", "Name"],
+    ),
     serving: Serving::None("clients use its addresses; StatusDNS has the result of the last registration"),
 };
 

@@ -58,6 +58,15 @@ const SAFEGUARDS: Safeguards = Safeguards {
     secrets: SecretRule {
         place: SecretPlace::Properties(&[LUKS_PASSPHRASE]),
         command_lines: &["AdditionalDisks", "DiskId", "LogicalVolumes", "MountPoints", "MountOptions"],
+        harmless: &[
+            "AdditionalDisks",
+            "DiskId",
+            "LogicalVolumes",
+            "MountOptions",
+            "MountPoints",
+            "StorageInUse",
+            "VolumeGroupDisks",
+        ],
     },
     serving: Serving::BuiltIn("the disk answers, and is mounted"),
 };

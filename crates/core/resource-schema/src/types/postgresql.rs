@@ -39,6 +39,7 @@ pub const TYPE: BuiltInType = BuiltInType {
         dword(SYNCHRONOUS_STANDBYS, 1, Within(1, 63), "the number of standbys that confirm each commit"),
         text(USER, "the user who runs the server and is its superuser; if empty, postgres"),
     ],
+    optional: &[dword(EMPTY_UNLOGGED_TABLES, 0, Within(0, 1), "a switchover may empty unlogged tables that have rows")],
     reconfigurable: &[CLIENT_AUTHENTICATION, MINIMUM_STANDBYS, REPLAY_LAG_MAX, SETTINGS, SYNCHRONOUS_STANDBYS],
     can_be_copied: true,
     ..BuiltInType::new("PostgreSQL Replica", "postgresql-replica", SAFEGUARDS)
@@ -54,6 +55,7 @@ const SAFEGUARDS: Safeguards = Safeguards {
     secrets: SecretRule {
         place: SecretPlace::Properties(&[REPLICATION_PASSWORD, SUPERUSER_PASSWORD]),
         command_lines: &[],
+        harmless: &["BinDirectory", "ConfigFile", "DataDirectory", "User"],
     },
     serving: Serving::BuiltIn("the server answers its supervisor; no commit is tried"),
 };
@@ -63,6 +65,8 @@ pub const CLIENT_AUTHENTICATION: &str = "ClientAuthentication";
 pub const CONFIG_FILE: &str = "ConfigFile";
 pub const DATA_DIRECTORY: &str = "DataDirectory";
 pub const RESPONSE_TIMEOUT: &str = "HealthCheckTimeout";
+pub const EMPTY_UNLOGGED_TABLES: &str = "EmptyUnloggedTables";
+pub const NODE_PLACEHOLDER: &str = "{node}";
 pub const MINIMUM_STANDBYS: &str = "MinimumStandbys";
 pub const PORT: &str = "Port";
 pub const REPLAY_LAG_MAX: &str = "MaximumReplayLag";
@@ -101,6 +105,11 @@ pub const MANAGED_SETTINGS: &[&str] = &[
     "unix_socket_directories",
     "wal_log_hints",
 ];
+
+/// Returns the data directory of the replica on a node.
+pub fn data_directory(start: &crate::Start, node: &str) -> std::path::PathBuf {
+    start.text(DATA_DIRECTORY).trim().replace(NODE_PLACEHOLDER, node).into()
+}
 
 /// Splits an item of [`SETTINGS`] into its name and its value. Returns `None` if it is malformed or managed.
 pub fn parse_setting(item: &str) -> Option<(&str, &str)> {

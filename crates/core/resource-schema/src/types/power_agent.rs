@@ -27,7 +27,11 @@ const SAFEGUARDS: Safeguards = Safeguards {
         cases: &[StopCase::usually("nothing", Proof::None("it runs nothing"))],
     },
     data: Data::None("its properties are all that it has"),
-    secrets: SecretRule { place: SecretPlace::Encrypted(&["Options"]), command_lines: &[] },
+    secrets: SecretRule {
+        place: SecretPlace::Encrypted(&["Options"]),
+        command_lines: &[],
+        harmless: &["Agent", "Node", "SeenOn", "TestedAgent"],
+    },
     serving: Serving::None("it has no clients"),
 };
 

@@ -29,6 +29,6 @@ const SAFEGUARDS: Safeguards = Safeguards {
         cases: &[StopCase::usually("whatever its copy leaves", Proof::None("the proof of that copy counts"))],
     },
     data: Data::None("its copy has the data"),
-    secrets: SecretRule::none("it has no properties"),
+    secrets: SecretRule::none("it has no properties", &[]),
     serving: Serving::None("its state follows that of its copy"),
 };

@@ -48,7 +48,21 @@ const SAFEGUARDS: Safeguards = Safeguards {
         cases: &[StopCase::PROCESSES],
     },
     data: Data::Unknown("the program decides"),
-    secrets: SecretRule { place: SecretPlace::Environment, command_lines: &["CommandLine"] },
+    secrets: SecretRule {
+        place: SecretPlace::Environment,
+        command_lines: &["CommandLine"],
+        harmless: &[
+            "CurrentDirectory",
+            "FirstTimeZone",
+            "Group",
+            "Limits",
+            "Schedule",
+            "Shell",
+            "StopSignal",
+            "TimeZone",
+            "User",
+        ],
+    },
     serving: Serving::None("it has no clients; LastResults has the result of each run"),
 };
 

@@ -2,6 +2,7 @@
 
 use super::physical_disk::USE_RESERVATIONS;
 use crate::built_in::BuiltInType;
+use crate::data_in_use::{DATA_IN_USE, GIVE_UP_DATA};
 use crate::declarations::{Data, Proof, Runs, Safeguards, SecretPlace, SecretRule, Serving, StopCase, StopProof};
 use crate::health_properties::{HEALTH_CHECK, HEALTH_CHECK_TIMEOUT, STARTUP_TIME};
 use crate::leftover::{Leftover, LeftoverRule, ResourceSettings};
@@ -16,11 +17,12 @@ pub const TYPE: BuiltInType = BuiltInType {
             "Bridge",
             "the bridge on the node to which its network card is connected; if empty, it can only make outgoing connections, through the node",
         ),
+        DATA_IN_USE,
         HEALTH_CHECK,
         HEALTH_CHECK_TIMEOUT,
         text(IMAGE, "its disk: a file or a device, with the same path on every node").required(),
         dword("Memory", 1024, Within(16, 16 * 1024 * 1024), "memory size").unit("MB"),
-        text("Options", "additional QEMU options: -cdrom /srv/debian.iso -vnc :1"),
+        text("Options", "additional QEMU options: -cdrom /srv/debian.iso -vnc 127.0.0.1:1"),
         dword("Processors", 1, Within(1, 1024), "number of virtual processors"),
         STARTUP_TIME,
         STORAGE_IN_USE,
@@ -33,6 +35,7 @@ pub const TYPE: BuiltInType = BuiltInType {
         .unit("ms"),
     ],
     optional: &[
+        GIVE_UP_DATA,
         HEALTH_CHECK_GRACE,
         dword(SANDBOX, 1, SWITCH, "run QEMU as an unprivileged user and in its sandbox, as far as Options allow that"),
         dword(TAKE_FROM_OTHERS, 0, SWITCH, "take its device even if another cluster or program has reserved it"),
@@ -65,6 +68,7 @@ const SAFEGUARDS: Safeguards = Safeguards {
     secrets: SecretRule {
         place: SecretPlace::None("the guest has its own"),
         command_lines: &["HealthCheck", "Image", "Options"],
+        harmless: &["Bridge", DATA_IN_USE.name, "Image", "StorageInUse"],
     },
     serving: Serving::HealthCheck,
 };

@@ -1,7 +1,7 @@
 //! Authorization layer of the client API: maps each RPC to the right that it requires, and checks that right before the
-//! call and again for each frame of a streaming response.
+//! call, for each frame of a streaming response, and while such a response is quiet.
 
-use super::{Access, Principal};
+use super::{Access, Principal, REVOCATION_POLL_INTERVAL};
 use bytes::Bytes;
 use http::{Extensions, Request, Response};
 use http_body::{Frame, SizeHint};
@@ -11,6 +11,7 @@ use proto::answer::refusal_to_status;
 use std::pin::Pin;
 use std::task::{Context, Poll};
 use tls::TlsPeerInfo;
+use tokio::time::{Instant, Interval, interval_at};
 use tonic::Status;
 use tonic::body::Body;
 use tower::{Layer, Service};
@@ -110,7 +111,10 @@ where
                 return Ok(refuse(&path, &principal, &refusal));
             }
             let response = inner.call(request).await?;
-            Ok(response.map(|body| Body::new(AuthorizedBody { body, access, principal, required })))
+            // The response is filtered for the rights that the caller had at first.
+            let required =
+                if required == Rights::READ && rights.allows(Rights::CHANGE) { Rights::ALL } else { required };
+            Ok(response.map(|body| Body::new(AuthorizedBody { body, access, principal, required, recheck: None })))
         })
     }
 }
@@ -132,6 +136,17 @@ struct AuthorizedBody {
     access: Access,
     principal: Principal,
     required: Rights,
+    /// Started when the body first has to wait.
+    recheck: Option<Interval>,
+}
+
+impl AuthorizedBody {
+    fn is_time_to_recheck(&mut self, cx: &mut Context<'_>) -> bool {
+        let new = || interval_at(Instant::now() + REVOCATION_POLL_INTERVAL, REVOCATION_POLL_INTERVAL);
+        let recheck = self.recheck.get_or_insert_with(new);
+        // Polled until it is pending, so that it wakes this task again.
+        std::iter::repeat_with(|| recheck.poll_tick(cx)).take_while(Poll::is_ready).count() > 0
+    }
 }
 
 impl http_body::Body for AuthorizedBody {
@@ -140,13 +155,16 @@ impl http_body::Body for AuthorizedBody {
 
     fn poll_frame(mut self: Pin<&mut Self>, cx: &mut Context<'_>) -> Poll<Option<Result<Frame<Bytes>, Status>>> {
         let next = Pin::new(&mut self.body).poll_frame(cx);
-        match next {
-            Poll::Ready(Some(Ok(frame))) if frame.is_data() => {
-                let allowed = self.access.check(&self.principal, self.required);
-                Poll::Ready(Some(allowed.map(|_| frame).map_err(|refusal| refusal_to_status(&refusal))))
-            }
-            next => next,
-        }
+        let is_due = match &next {
+            Poll::Ready(Some(Ok(frame))) => frame.is_data(),
+            Poll::Ready(_) => false,
+            Poll::Pending => self.is_time_to_recheck(cx),
+        };
+        let Some(Err(refusal)) = is_due.then(|| self.access.check(&self.principal, self.required)) else { return next };
+        // As an error it would reset the stream, and the caller would take the service for unavailable.
+        let mut trailers = http::HeaderMap::new();
+        self.body = Body::empty();
+        Poll::Ready(Some(refusal_to_status(&refusal).add_header(&mut trailers).map(|()| Frame::trailers(trailers))))
     }
 
     fn is_end_stream(&self) -> bool {

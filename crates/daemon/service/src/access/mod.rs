@@ -19,8 +19,12 @@ use model::security::access::Rights;
 use model::security::sid::{Account, Sid};
 use model::{Refusal, Win32Code};
 use std::net::IpAddr;
+use std::time::Duration;
 use sys::Caller;
 use tls::TlsPeerInfo;
+
+/// How often the rights are checked again while a stream is open.
+pub const REVOCATION_POLL_INTERVAL: Duration = Duration::from_millis(250);
 
 /// The identity of a caller.
 #[derive(Clone, Debug)]
@@ -82,16 +86,15 @@ impl Access {
         Access(router)
     }
 
-    /// Returns the current rights of `principal`. Without an access list, callers on the client port have all rights,
-    /// because the settings opened that port explicitly.
+    /// Returns the current rights of `principal`.
     fn rights(&self, principal: &Principal) -> Rights {
         let published = self.0.latest.get();
         let list = published.state.config().cluster.access.as_deref();
-        let listed = |sids: &[Sid], unlisted: Rights| list.map_or(unlisted, |list| list.rights(sids));
+        let listed = |sids: &[Sid]| list.map_or(Rights::NONE, |list| list.rights(sids));
         match principal {
             Principal::Administrator { .. } => Rights::ALL,
-            Principal::Local { sids, .. } => listed(sids, Rights::NONE),
-            Principal::Network => listed(&[Account::Anonymous.sid(), Account::Everyone.sid()], Rights::ALL),
+            Principal::Local { sids, .. } => listed(sids),
+            Principal::Network => listed(&[Account::Anonymous.sid(), Account::Everyone.sid()]),
             Principal::Remote { key: Some(key), .. } if has_expired(published.state.hive(), *key, wall_time()) => {
                 Rights::NONE
             }

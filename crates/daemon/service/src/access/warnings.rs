@@ -1,19 +1,12 @@
 //! Warnings about listeners that other machines can reach without encryption.
 
 use crate::settings::Settings;
-use cluster_state::State;
 use std::net::SocketAddr;
 
 /// Returns one warning for each insecure aspect of how this service listens.
-pub fn warnings(settings: &Settings, state: &State) -> Vec<String> {
+pub fn warnings(settings: &Settings) -> Vec<String> {
     let clients = settings.client_listen.filter(is_non_loopback).map(|address| {
-        let all = state.config().cluster.access.is_none();
-        let may = if all {
-            "anyone who reaches it may change the cluster"
-        } else {
-            "the access list determines what they may do"
-        };
-        format!("The service serves clients of other machines on {address}, in the clear, and {may}; with a token they need no port of their own: quorate access token")
+        format!("The service serves clients of other machines on {address}, in the clear, and the access list determines what they may do; with a token they need no port of their own: quorate access token")
     });
     Vec::from_iter(clients)
 }

@@ -9,7 +9,9 @@ mod already_member;
 mod already_online;
 mod backup;
 mod busy_disks;
+mod checkpoint_checks;
 mod command_limits;
+mod data_checks;
 pub mod disks;
 mod encryption;
 mod library_hooks;
@@ -44,10 +46,12 @@ use crate::volumes::Volumes;
 use crate::witness::preflight::try_witness;
 use cluster_state::command::{ClusterCommand, Command};
 use cluster_state::outcome;
+use cluster_state::view::for_readers::notification_for_readers;
 use model::security::access::Rights;
 use model::{Reason, Refusal, RequestId, Requester, Win32Code};
 use proto::answer::refusal_to_status;
 use proto::{DecodeError, client as wire};
+use std::borrow::Cow;
 use std::pin::Pin;
 use std::sync::Arc;
 use tokio::sync::mpsc;
@@ -69,7 +73,8 @@ impl wire::cluster_server::Cluster for ClientApi {
     }
 
     async fn query(&self, request: Request<wire::QueryRequest>) -> Reply<wire::QueryReply> {
-        let reply = self.answer_query(request.into_inner()).await.unwrap_or_else(|refusal| wire::QueryReply {
+        let api = self.for_caller(&request, request.get_ref().as_reader);
+        let reply = api.answer_query(request.into_inner()).await.unwrap_or_else(|refusal| wire::QueryReply {
             result: Some(wire::query_reply::Result::Refusal((&refusal).into())),
             ..wire::QueryReply::default()
         });
@@ -79,9 +84,10 @@ impl wire::cluster_server::Cluster for ClientApi {
     type QueryInPiecesStream = Streaming<wire::QueryReply>;
 
     async fn query_in_pieces(&self, request: Request<wire::QueryRequest>) -> Reply<Self::QueryInPiecesStream> {
+        let api = self.for_caller(&request, request.get_ref().as_reader).into_owned();
         let request = request.into_inner();
-        Ok(Response::new(match self.state_for_query(&request).await {
-            Ok(published) => query::chunks::stream(self.clone(), published, request),
+        Ok(Response::new(match api.state_for_query(&request).await {
+            Ok(published) => query::chunks::stream(api, published, request),
             Err(refusal) => query::chunks::refusal(&refusal),
         }))
     }
@@ -89,12 +95,14 @@ impl wire::cluster_server::Cluster for ClientApi {
     type WatchStream = Streaming<wire::Notification>;
 
     async fn watch(&self, request: Request<wire::WatchRequest>) -> Reply<Self::WatchStream> {
+        let is_reader = is_reader(&request);
         let object_types = request.into_inner().object_types;
         Ok(Response::new(watch_stream::stream(watch_stream::subscribe(self).await, move |index, item| match item {
             WatchUpdate::Notification(notification)
                 if object_types.is_empty() || object_types.contains(&notification.object_type) =>
             {
-                Some(proto::answer::notification_to_wire(notification, index))
+                let filtered = is_reader.then(|| notification_for_readers(notification));
+                Some(proto::answer::notification_to_wire(filtered.as_ref().unwrap_or(notification), index))
             }
             _ => None,
         })))
@@ -103,12 +111,16 @@ impl wire::cluster_server::Cluster for ClientApi {
     type WatchBatchesStream = Streaming<wire::BatchNotification>;
 
     async fn watch_batches(&self, request: Request<wire::WatchBatchesRequest>) -> Reply<Self::WatchBatchesStream> {
+        let (is_reader, latest) = (is_reader(&request), self.router.latest.clone());
         let path = request.into_inner().path;
         let notified = watch_stream::subscribe(self).await;
         // This state includes everything committed before the request, even if this node had not applied it yet.
         let since = self.router.read().await.map_err(|refusal| refusal_to_status(&refusal))?.state.index();
         Ok(Response::new(watch_stream::stream(notified, move |index, item| match item {
-            WatchUpdate::Batch(batch) if index > since => proto::answer::batch_to_wire(&batch.below(&path), index),
+            WatchUpdate::Batch(batch) if index > since => {
+                let filtered = is_reader.then(|| latest.get().state.batch_for_readers(batch));
+                proto::answer::batch_to_wire(&filtered.as_ref().unwrap_or(batch).below(&path), index)
+            }
             _ => None,
         })))
     }
@@ -123,8 +135,8 @@ impl wire::cluster_server::Cluster for ClientApi {
     type WatchEventsStream = Streaming<wire::EventView>;
 
     async fn watch_events(&self, request: Request<wire::WatchEventsRequest>) -> Reply<Self::WatchEventsStream> {
+        let mut latest = self.for_caller(&request, false).router.latest.clone();
         let mut after = request.into_inner().after_sequence;
-        let mut latest = self.router.latest.clone();
         let (sender, receiver) = mpsc::channel(watch_stream::BACKLOG);
         tokio::spawn(async move {
             loop {
@@ -160,9 +172,10 @@ impl wire::cluster_server::Cluster for ClientApi {
     }
 
     async fn validate(&self, request: Request<wire::ValidateRequest>) -> Reply<wire::ValidateReply> {
+        let api = self.for_caller(&request, request.get_ref().as_reader);
         let options = request.into_inner();
         let mut reply =
-            if options.recent { self.validate_cached().await } else { ClientApi::validate(self, options).await };
+            if options.recent { api.validate_cached().await } else { ClientApi::validate(&api, options).await };
         if !options.recent && !options.alone {
             reply.findings.extend(busy_disks::findings(self).await);
         }
@@ -189,11 +202,11 @@ impl wire::cluster_server::Cluster for ClientApi {
     }
 
     async fn timeline(&self, request: Request<wire::TimelineRequest>) -> Reply<wire::TimelineReply> {
-        self.scan_state(move |state| timeline::build(state, request.get_ref())).await
+        self.for_caller(&request, false).scan_state(move |state| timeline::build(state, request.get_ref())).await
     }
 
     async fn search(&self, request: Request<wire::SearchRequest>) -> Reply<wire::SearchReply> {
-        self.scan_state(move |state| search::find(state.hive(), request.get_ref())).await
+        self.for_caller(&request, false).scan_state(move |state| search::find(state.hive(), request.get_ref())).await
     }
 
     async fn replicate(&self, request: Request<wire::ReplicateRequest>) -> Reply<wire::ReplicateReply> {
@@ -215,8 +228,7 @@ impl wire::cluster_server::Cluster for ClientApi {
     }
 
     async fn status(&self, request: Request<wire::StatusRequest>) -> Reply<wire::LocalStatus> {
-        let rights = request.extensions().get::<GrantedRights>().map_or(Rights::NONE, |granted| granted.0);
-        Ok(Response::new(self.local_status(rights)))
+        Ok(Response::new(self.local_status(granted_rights(&request))))
     }
 
     async fn transfer_leader(&self, request: Request<wire::TransferLeaderRequest>) -> Reply<wire::ExecuteReply> {
@@ -266,7 +278,20 @@ impl wire::cluster_server::Cluster for ClientApi {
     }
 }
 
+fn granted_rights<T>(request: &Request<T>) -> Rights {
+    request.extensions().get::<GrantedRights>().map_or(Rights::NONE, |granted| granted.0)
+}
+
+fn is_reader<T>(request: &Request<T>) -> bool {
+    !granted_rights(request).allows(Rights::CHANGE)
+}
+
 impl ClientApi {
+    /// Returns the handle to answer a read with. It has only the state that the caller may see.
+    fn for_caller<T>(&self, request: &Request<T>, as_reader: bool) -> Cow<'_, ClientApi> {
+        if as_reader || is_reader(request) { Cow::Owned(self.with_filter(true)) } else { Cow::Borrowed(self) }
+    }
+
     /// Executes a client's command. The rare steps are boxed, because their large futures would slow down every request.
     async fn execute_checked(
         &self,
@@ -279,6 +304,9 @@ impl ClientApi {
         Access::new(self.router.clone()).check(principal, command.required_rights())?;
         if value_checks::applies_to(&command) {
             value_checks::check(&Box::pin(self.router.read()).await?.state, &command)?;
+        }
+        if checkpoint_checks::applies_to(&command) {
+            checkpoint_checks::check(&Box::pin(self.router.read()).await?.state, &command)?;
         }
         if let Command::Cluster(ClusterCommand::SetWitness { resource }) = &command {
             Box::pin(try_witness(&self.witnesses, &self.router, self.me(), resource)).await?;
@@ -387,7 +415,7 @@ impl ClientApi {
             peers: self.peer_statuses(),
             resource_host_pid: self.host_pid.get(),
             listen_addresses,
-            warnings: warnings(settings, state),
+            warnings: warnings(settings),
             version: model::PRODUCT_VERSION.into(),
             hand_overs: self.hand_overs,
             handing_over: published.handing_over,

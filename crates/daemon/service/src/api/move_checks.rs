@@ -1,7 +1,7 @@
 //! What the machines have to say before a command stops, moves or frees something, because the state cannot know it. The
 //! command and its plan both pass through here, so they are refused alike.
 
-use super::{busy_disks, move_targets};
+use super::{busy_disks, data_checks, move_targets};
 use crate::api_handle::ClientApi;
 use crate::peers::said_off::{self, SaidOff};
 use crate::system::clock::boot_time;
@@ -19,6 +19,10 @@ pub(super) async fn check(api: &ClientApi, state: &State, command: &Command) -> 
         Box::pin(busy_disks::check(api, state, disks)).await?;
     }
     move_targets::check_can_restart(state, command)?;
+    let questions = data_checks::questions(state, command);
+    if !questions.is_empty() {
+        Box::pin(data_checks::check(api, state, questions)).await?;
+    }
     refresh_targets(api, state, command).await;
     Ok(())
 }

@@ -21,12 +21,14 @@ impl ClientApi {
     /// Returns the state to answer a query from: the current one, or the result of the request's hypothetical steps.
     pub(super) async fn state_for_query(&self, request: &wire::QueryRequest) -> Result<Arc<PublishedState>, Refusal> {
         if let Some(Supposed::Command(last)) = request.supposed.last().and_then(|it| it.supposed.as_ref()) {
-            let latest = self.router.latest.get();
+            // The checks ask the machines, and act on what they say.
+            let api = &self.with_filter(false);
+            let latest = api.router.latest.get();
             let command = decode_command(Some(last.clone()))?;
             if is_plan(request) && request.supposed.len() == 1 {
-                move_checks::check(self, &latest.state, &command).await?;
+                move_checks::check(api, &latest.state, &command).await?;
             } else {
-                move_checks::refresh_targets(self, &latest.state, &command).await;
+                move_checks::refresh_targets(api, &latest.state, &command).await;
             }
         }
         let published = self.published(request.consistency).await?;
@@ -51,7 +53,7 @@ impl ClientApi {
         let found = match request.query {
             Some(Query::Plan(_)) => self.plan(published, request.supposed.clone()).await.map(Found::Plan),
             Some(Query::Losses(_)) => {
-                let losses = self.foresight.losses(&published.state).await;
+                let losses = self.foresight.losses(published).await;
                 let without_witness = self.nodes_without_witness(published).await;
                 let view = |loss: &NodeLoss| loss_view(published, loss, &without_witness);
                 Ok(Found::Losses(wire::LossViews { losses: losses.iter().map(view).collect() }))

@@ -97,6 +97,7 @@ fn assignment(state: &State, copy: ResourceId, attempt: u64) -> Result<Assignmen
         context: Context {
             is_in_maintenance: state.is_replica_in_maintenance(copy),
             is_adopting: record.timeline == 0,
+            client_subnets: if record.timeline == 0 { client_subnets(state, original) } else { Vec::new() },
             discard: replica.discard,
             mount_points: replica.mount_points,
             abandoned_timelines: record.abandoned_timelines.clone(),
@@ -110,6 +111,17 @@ fn assignment(state: &State, copy: ResourceId, attempt: u64) -> Result<Assignmen
         settings: start.list(SETTINGS).to_vec(),
         client_authentication: start.list(CLIENT_AUTHENTICATION).to_vec(),
     })
+}
+
+/// Returns the subnets in which the groups that depend on a replicated resource have their addresses.
+fn client_subnets(state: &State, original: ResourceId) -> Vec<String> {
+    let (config, template) = (state.config(), state.config().resources[&original].group);
+    let roles = config.groups.values().filter(|group| group.depends_on.contains(&template));
+    let addresses =
+        roles.flat_map(|group| group.resources.iter()).filter_map(|id| state.private_sz(*id, api::keys::ADDRESS));
+    let addresses = Vec::from_iter(addresses.filter_map(|address| address.parse().ok()));
+    let subnets = config.networks.values().map(|network| network.subnet);
+    subnets.filter(|subnet| addresses.iter().any(|it| subnet.contains(*it))).map(|subnet| subnet.to_string()).collect()
 }
 
 /// Replication uses the same networks as the cluster, in the same order.

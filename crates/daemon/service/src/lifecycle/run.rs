@@ -42,7 +42,6 @@ use crate::vault::Vault;
 use crate::volumes::Volumes;
 use crate::web_login::{Page, Web};
 use crate::witness::{WitnessCaller, WitnessStores};
-use cluster_state::State;
 use cluster_state::command::Form;
 use host_proto::host::Described;
 use model::{BootTime, Guid, NodeId, VoterId};
@@ -352,7 +351,7 @@ fn start(
     let (zone, hooks) = background::spawn(runtime, context.instance, &api, link_events, described);
     let PrimaryServer { routes, hold } = server::serve(runtime, unix, client, peer, api, service.clone(), &events)?;
     let extra_listeners = ExtraListeners::new(context.settings.peer_listen, service, routes, runtime.handle().clone());
-    announce(&context, node.state());
+    announce(&context);
     let event_loop = EventLoop {
         node,
         log_writer: LogWriter::start(log, snapshots, events.clone()),
@@ -534,9 +533,9 @@ impl ServiceContext {
     }
 }
 
-fn announce(context: &ServiceContext, state: &State) {
+fn announce(context: &ServiceContext) {
     let settings = &context.settings;
-    for warning in warnings(settings, state) {
+    for warning in warnings(settings) {
         tracing::warn!("{warning}");
     }
     tracing::info!(

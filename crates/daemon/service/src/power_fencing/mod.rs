@@ -37,7 +37,7 @@ const RETRY_INTERVAL_MS: u64 = 15_000;
 const AGENT_TIMEOUT: Duration = Duration::from_secs(600);
 /// Timeout for an agent's `status` action in `quorate validate`.
 const VALIDATE_TIMEOUT: Duration = Duration::from_secs(10);
-pub const CHECK_NAME: &str = "power agent";
+pub const CHECK_NAME: &str = model::health::POWER_AGENT_PROVIDER;
 const NEXT_COMMAND: &str = "quorate node power-agent --help";
 
 /// Fences silent nodes until the service exits. Only the leader acts, and only while a majority responds to it, because

@@ -7,9 +7,10 @@ use consensus::io::Status;
 use model::NodeId;
 use model::Value;
 use model::VoterId;
+use model::hive::Earlier;
 use node::Node;
 use std::collections::BTreeSet;
-use std::sync::Arc;
+use std::sync::{Arc, Mutex, PoisonError};
 use tokio::sync::watch;
 
 /// Id of the health fault that says that no node gets a lease.
@@ -33,6 +34,8 @@ pub struct PublishedState {
     pub can_get_lease: bool,
     /// See [`Node::lagging_members`].
     pub lagging_members: Vec<NodeId>,
+    /// The state is [`State::for_readers`]. Nothing may act on it.
+    pub is_filtered: bool,
 }
 
 impl PublishedState {
@@ -58,6 +61,7 @@ impl PublishedState {
             is_frozen: false,
             can_get_lease: true,
             lagging_members: Vec::new(),
+            is_filtered: false,
         }
     }
 
@@ -123,11 +127,21 @@ pub struct Publisher(watch::Sender<Arc<PublishedState>>);
 
 /// The reading side. Cloning the state is cheap, so a reader never delays the loop.
 #[derive(Clone)]
-pub struct StateReader(watch::Receiver<Arc<PublishedState>>);
+pub struct StateReader {
+    receiver: watch::Receiver<Arc<PublishedState>>,
+    /// Whether it returns [`State::for_readers`].
+    is_filtered: bool,
+    last_filtered: Arc<Mutex<Option<Filtered>>>,
+}
+
+struct Filtered {
+    original: Arc<PublishedState>,
+    result: Arc<PublishedState>,
+}
 
 pub fn channel(initial: PublishedState) -> (Publisher, StateReader) {
     let (sender, receiver) = watch::channel(Arc::new(initial));
-    (Publisher(sender), StateReader(receiver))
+    (Publisher(sender), StateReader { receiver, is_filtered: false, last_filtered: Arc::default() })
 }
 
 impl Publisher {
@@ -155,12 +169,33 @@ impl Publisher {
 
 impl StateReader {
     pub fn get(&self) -> Arc<PublishedState> {
-        self.0.borrow().clone()
+        if !self.is_filtered {
+            return self.receiver.borrow().clone();
+        }
+        // Locked first, so that the states that pass through never go back.
+        let mut last = self.last_filtered.lock().unwrap_or_else(PoisonError::into_inner);
+        let original = self.receiver.borrow().clone();
+        if let Some(last) = last.as_ref().filter(|last| Arc::ptr_eq(&last.original, &original)) {
+            return Arc::clone(&last.result);
+        }
+        let earlier = last.as_ref().map(|it| Earlier { original: &it.original.state, filtered: &it.result.state });
+        let state = original.state.for_readers(earlier);
+        let result = Arc::new(PublishedState { state, is_filtered: true, ..PublishedState::clone(&original) });
+        Arc::clone(&last.insert(Filtered { original, result }).result)
+    }
+
+    #[must_use]
+    pub fn with_filter(&self, is_filtered: bool) -> StateReader {
+        StateReader { is_filtered, ..self.clone() }
+    }
+
+    pub fn is_filtered(&self) -> bool {
+        self.is_filtered
     }
 
     /// Runs `task` once the replay of the log is over, unless the service stops first.
     pub fn once_current<F: Future<Output = ()>>(&self, task: F) -> impl Future<Output = ()> + use<F> {
-        let mut receiver = self.0.clone();
+        let mut receiver = self.receiver.clone();
         async move {
             let is_current = receiver.wait_for(|published| published.is_current).await.is_ok();
             if is_current {
@@ -171,6 +206,6 @@ impl StateReader {
 
     /// Waits until a value newer than at the last call is published. Returns false when the service is stopping.
     pub async fn changed(&mut self) -> bool {
-        self.0.changed().await.is_ok()
+        self.receiver.changed().await.is_ok()
     }
 }

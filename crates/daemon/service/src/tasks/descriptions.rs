@@ -10,6 +10,7 @@ use model::{Attempt, ResourceId, ResourceState};
 use proto::DecodeError;
 use proto::command::value_from_wire;
 use proto::error::{decode_all, decode_guid, required};
+use resource_schema::data_in_use::DATA_IN_USE;
 use resource_schema::storage_in_use::KEEP_STATUS;
 use resource_schema::types::scheduled_task::FIRST_TIME_ZONE;
 use std::collections::BTreeMap;
@@ -26,21 +27,21 @@ type PendingDescriptions = BTreeMap<ResourceId, Description>;
 /// Submits descriptions to the cluster until the service exits.
 pub async fn submit(api: ClientApi, mut update: mpsc::UnboundedReceiver<Described>) {
     let mut latest = api.router.latest.clone();
-    let (mut pending, mut early_zones) = (PendingDescriptions::new(), PendingDescriptions::new());
+    let (mut pending, mut early) = (PendingDescriptions::new(), PendingDescriptions::new());
     loop {
         tokio::select! {
             next = update.recv() => match next {
                 Some(next) => add(&mut pending, next),
                 None => return,
             },
-            is_running = latest.changed(), if !pending.is_empty() || !early_zones.is_empty() => {
+            is_running = latest.changed(), if !pending.is_empty() || !early.is_empty() => {
                 if !is_running { return }
             }
         }
         while let Ok(next) = update.try_recv() {
             add(&mut pending, next);
         }
-        hold_zones(&mut pending, &mut early_zones, &latest.get().state);
+        hold_early(&mut pending, &mut early, &latest.get().state);
         let mut ready = take_ready(&mut pending, &latest.get().state).into_iter();
         for update in ready.by_ref() {
             let (node, incarnation, description) = (api.me(), api.incarnation, update.clone());
@@ -65,19 +66,21 @@ fn add(pending: &mut PendingDescriptions, update: Described) {
     }
 }
 
-/// The previous level ignores the time zone of a task, so the raise of the level submits it again. Otherwise the task
-/// would take the zone of its next owner, and could run again there.
-fn hold_zones(pending: &mut PendingDescriptions, early: &mut PendingDescriptions, state: &State) {
+/// The previous level ignores the time zone of a task and the data of a resource, so the raise of the level submits them
+/// again. Otherwise the next owner would record its own.
+fn hold_early(pending: &mut PendingDescriptions, early: &mut PendingDescriptions, state: &State) {
     if state.version().supports(Feature::TaskZones) {
-        for (id, zone) in std::mem::take(early) {
-            let newer = pending.remove(&id).unwrap_or_else(|| zone.clone());
-            pending.insert(id, merge(Some(zone), newer));
+        for (id, held) in std::mem::take(early) {
+            let newer = pending.remove(&id).unwrap_or_else(|| held.clone());
+            pending.insert(id, merge(Some(held), newer));
         }
         return;
     }
     for (id, update) in pending {
-        if let Some(zone) = update.properties.iter().find(|(name, _)| name == FIRST_TIME_ZONE) {
-            let (text, properties) = (String::new(), vec![zone.clone()]);
+        if let Some(property) =
+            update.properties.iter().find(|(name, _)| [FIRST_TIME_ZONE, DATA_IN_USE.name].contains(&&**name))
+        {
+            let (text, properties) = (String::new(), vec![property.clone()]);
             early.insert(*id, Description { text, code: KEEP_STATUS, properties, ..*update });
         }
     }

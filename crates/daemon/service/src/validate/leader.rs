@@ -57,7 +57,7 @@ pub(super) async fn of_cluster(api: &ClientApi, published: &PublishedState) -> V
     if leader == api.me() {
         return of_this_node(published, leader);
     }
-    let request = ValidateRequest { alone: true, only_facts: true, recent: false };
+    let request = ValidateRequest { alone: true, only_facts: true, ..Default::default() };
     let Ok(Ok(reply)) = timeout(LEADER_TIMEOUT, api.router.links.validate(leader, request)).await else {
         let text = "the leader has not reported on its disk and its votes";
         return vec![finding(Severity::Warning, "", "validation", text, "quorate validate")];

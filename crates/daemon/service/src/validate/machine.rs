@@ -59,7 +59,7 @@ impl Machine {
             name: settings.node_name.clone(),
             state_dir: settings.state_dir.clone(),
             lease_ms: state.members().lease_ms,
-            warnings: warnings(settings, state),
+            warnings: warnings(settings),
             others: others.map(|(node, address)| (node_name(state, node), address)).collect(),
             witness: witness.map(|voter| (*voter, witnesses.clone(), state.clone())),
             name_server: dns_server::configured(witnesses.vault(), state).transpose(),

@@ -57,7 +57,7 @@ impl ClientApi {
     /// Returns a cached validation if it is recent. Concurrent callers share one run, which completes even if they stop
     /// waiting.
     pub async fn validate_cached(&self) -> ValidateReply {
-        let api = self.clone();
+        let api = self.with_filter(false);
         let refresh = tokio::spawn(async move { api.refresh_validation(CACHE_TTL_MS).await });
         drop(timeout(REFRESH_WAIT, refresh).await);
         let mut reply = self.last_validation.reply.borrow().clone();
@@ -88,11 +88,16 @@ impl ClientApi {
     }
 
     pub async fn validate(&self, request: ValidateRequest) -> ValidateReply {
+        let api = &self.with_filter(false);
         if request.alone {
-            return self.run_validation(request).await;
+            return api.run_validation(request).await;
         }
         // Fence agents are not part of the cached validation, because each check logs in to a controller.
-        let (mut reply, agents) = tokio::join!(self.run_validation(request), crate::power_fencing::validate(self));
+        let (mut reply, mut agents) = tokio::join!(api.run_validation(request), crate::power_fencing::validate(api));
+        if self.router.latest.is_filtered() {
+            let quoting = agents.iter_mut().filter(|finding| finding.severity() != Severity::Passed);
+            quoting.for_each(|finding| finding.text = format!("it may not work: {}", model::message::HIDDEN));
+        }
         self.last_validation.reply.send_replace(reply.clone());
         reply.findings.extend(agents);
         self.with_losses(reply).await
@@ -103,7 +108,7 @@ impl ClientApi {
     async fn with_losses(&self, mut reply: ValidateReply) -> ValidateReply {
         let published = self.router.latest.get();
         reply.findings.retain(|finding| !heartbeats::is_outdated(finding, &published.state));
-        let losses = self.foresight.losses(&published.state).await;
+        let losses = self.foresight.losses(&published).await;
         reply.findings.extend(planner::findings(&published.state, &losses));
         reply.findings.extend(fencing::of_cluster(&published.state));
         reply.findings.extend(degraded::findings(&published.state, wall_time()));
@@ -145,7 +150,7 @@ impl ClientApi {
             let links = self.router.links.clone();
             tasks.push(tokio::spawn(async move {
                 let query = |findings: bool| {
-                    let request = ValidateRequest { alone: true, only_facts: !findings, recent: false };
+                    let request = ValidateRequest { alone: true, only_facts: !findings, ..Default::default() };
                     let links = links.clone();
                     async move { timeout(PEER_TIMEOUT, links.validate(node, request)).await.ok()?.ok() }
                 };

@@ -26,7 +26,11 @@ impl Vault {
                 secrets.values.extend(guessed.filter(|it| it.len() >= GUESSED_PASSWORD_BYTES_MIN).map(str::to_owned));
                 let resolve = |name: &str| {
                     refuse_in_command_line(&start.type_name, property, name)?;
-                    self.secret_value(state, name).inspect(|value| secrets.values.push(value.clone()))
+                    self.secret_value(state, name).map(|value| {
+                        let inserted = resource_schema::escape_secret(&start.type_name, property, &value);
+                        secrets.values.extend([value, inserted.clone()]);
+                        inserted
+                    })
                 };
                 match expand(text, resolve) {
                     Ok(expanded) => *text = expanded,

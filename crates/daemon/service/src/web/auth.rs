@@ -7,7 +7,7 @@ use super::logout::{self, Login};
 use super::response::HttpError;
 use super::{RemoteAddr, idempotency, login, origin};
 use crate::access::local_connector::LocalConnector;
-use crate::access::{Access, Principal};
+use crate::access::{Access, Principal, REVOCATION_POLL_INTERVAL};
 use crate::api_handle::ClientApi;
 use crate::system::clock::{boot_time, wall_time};
 use crate::web_login::sessions::{Sessions, expiry_of};
@@ -25,10 +25,7 @@ use model::{Refusal, Win32Code};
 use std::net::IpAddr;
 use std::os::unix::net::UnixStream;
 use std::sync::Arc;
-use std::time::Duration;
 use transport::{ConnectionLimiter, ConnectionPermit};
-
-const REVOCATION_POLL_INTERVAL: Duration = Duration::from_millis(250);
 
 #[derive(Clone, Copy, PartialEq, Eq)]
 pub(super) enum Scheme {
@@ -67,8 +64,7 @@ impl WebSession {
         &self.auth.api.router
     }
 
-    /// Resolves when the user has lost these rights. The client API sends nothing more by then, but would leave a quiet
-    /// stream open.
+    /// Resolves when the user has lost these rights, or has logged out. The client API knows nothing of the latter.
     pub async fn revoked(&self, rights: Rights) -> Refusal {
         loop {
             match self.require(rights) {

@@ -1,6 +1,7 @@
 //! The loop that takes the server one step towards its latest instruction, again and again.
 
 mod archiving;
+mod client_access;
 mod closed;
 mod decisions;
 mod limits;

@@ -17,7 +17,7 @@ use std::path::{Path, PathBuf};
 use std::time::{Duration, Instant};
 
 /// Only a new database gets this rule. An adopted one admits the clients that it did before.
-const REMOTE_CLIENTS: &str = "hostssl all all samenet scram-sha-256\n";
+pub(super) const REMOTE_CLIENTS: &str = "hostssl all all samenet scram-sha-256\n";
 /// The log that a rewind discards is kept for this many of them.
 const SAVED_LOGS_MAX: usize = 3;
 

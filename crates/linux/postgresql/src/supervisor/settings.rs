@@ -114,7 +114,7 @@ impl Supervisor {
     }
 
     /// Returns the value that a setting would have with this main file, or the error in it.
-    async fn candidate_value(&self, name: &str, text: &str) -> Result<String> {
+    pub(super) async fn candidate_value(&self, name: &str, text: &str) -> Result<String> {
         write(&self.config.local_directory().join(CANDIDATE_FILE), text)?;
         self.configured_value(name, CANDIDATE_FILE).await
     }

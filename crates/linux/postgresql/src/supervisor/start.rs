@@ -65,6 +65,7 @@ impl Supervisor {
         let (id, version) = (self.data.id()?, self.data.version()?);
         self.update_report(|report| (report.data_id, report.details.port) = (Some(id), Some(self.config.port)));
         (self.programs, self.version) = (Programs::find(&self.config, &version)?, version.parse().unwrap_or_default());
+        self.check_exposure(assignment).await?;
         let exists = |name: &str| self.data.path.join(name).exists();
         if is_rewound || exists("standby.signal") {
             return Ok(Data::Replica);
@@ -88,6 +89,7 @@ impl Supervisor {
             self.config.remove_overrides(&["recovery_target"])?;
         }
         self.check_port().await?;
+        self.locate_client_rules().await?;
         let mut settings = self.config.fixed_settings(mode, self.version);
         settings.push(format!("synchronous_commit={}", self.choose_commit_level().await?));
         settings.extend(self.raised_limits.arguments());

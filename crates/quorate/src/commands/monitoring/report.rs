@@ -45,19 +45,16 @@ struct Report {
     missing: Vec<String>,
 }
 
-pub(crate) async fn run(session: &Session<'_>, file: Option<PathBuf>) -> Result<Outcome, Failure> {
+pub(crate) async fn run(session: &Session<'_>, file: Option<PathBuf>, is_private: bool) -> Result<Outcome, Failure> {
     let client = session.client.clone().with_consistency(Consistency::Local);
+    let client = if is_private { client } else { client.with_reader_view() };
     let mut report = Report::default();
     for command in COMMANDS {
         let name: Vec<&str> = command.split(' ').take_while(|word| !word.starts_with('-')).collect();
         report.add(format!("{}.json", name.join("-")), output_of(session, &client, command)).await;
     }
-    for node in client.nodes().await? {
-        report.add(format!("nodes/{}.log", node.name), service_log(&client, &node.name)).await;
-    }
-    for resource in client.resources().await?.into_iter().filter(|resource| resource.attempt > 0) {
-        let name: String = resource.name.chars().take(40).map(|c| if c.is_alphanumeric() { c } else { '-' }).collect();
-        report.add(format!("resources/{name}.{}.log", resource.id), resource_log(&client, &resource.id)).await;
+    if is_private {
+        report.add_logs(&client).await?;
     }
     if let Some(first) = report.missing.first() {
         session.output.warn(&format!("the report lacks {} of its parts, such as {first}", report.missing.len()));
@@ -73,6 +70,18 @@ pub(crate) async fn run(session: &Session<'_>, file: Option<PathBuf>) -> Result<
 }
 
 impl Report {
+    async fn add_logs(&mut self, client: &Client) -> Result<(), Failure> {
+        for node in client.nodes().await? {
+            self.add(format!("nodes/{}.log", node.name), service_log(client, &node.name)).await;
+        }
+        for resource in client.resources().await?.into_iter().filter(|resource| resource.attempt > 0) {
+            let name: String =
+                resource.name.chars().take(40).map(|c| if c.is_alphanumeric() { c } else { '-' }).collect();
+            self.add(format!("resources/{name}.{}.log", resource.id), resource_log(client, &resource.id)).await;
+        }
+        Ok(())
+    }
+
     async fn add(&mut self, name: String, content: impl Future<Output = Result<String, Failure>>) {
         match tokio::time::timeout(PART_TIMEOUT, content).await {
             Ok(Ok(content)) => self.files.push((name, content)),

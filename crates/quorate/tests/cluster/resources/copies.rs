@@ -54,6 +54,10 @@ fn only_the_template_is_configuration() {
     assert!(!sh.ok("quorate export --file all.yaml; cat all.yaml; quorate history").contains("Proxy@"));
     sh.fails("quorate resource set Proxy-app@n1 CommandLine=true", "is a copy");
     sh.fails("quorate resource create ip --group Proxy --type 'IP Address'", "two nodes at once");
+    sh.fails("quorate resource checkpoint Proxy-app --add /etc/proxy.conf", "if that has copies");
+    sh.ok("app Solo true; quorate resource checkpoint Solo-app --add /etc/proxy.conf");
+    sh.fails("quorate group set Solo Copies=all", "--remove /etc/proxy.conf");
+    sh.ok("quorate group delete Solo --force");
     sh.ok("quorate diff all.yaml --prune; quorate cluster backup saved");
     let delete = "quorate group delete Front --force; quorate group delete Proxy --force; test ! -e up-n2";
     for restore in ["quorate apply all.yaml", "quorate cluster restore saved --force; quorate group online Proxy Front"]

@@ -2,6 +2,7 @@
 
 pub(crate) mod applications;
 mod copies;
+mod data_identity;
 pub(crate) mod disks;
 pub(crate) mod drbd;
 pub(crate) mod group_dependencies;

@@ -4,5 +4,6 @@ pub(crate) mod access_list;
 pub(crate) mod bad_input;
 pub(crate) mod node_keys;
 mod operator;
+mod readers;
 mod secrets;
 pub(crate) mod tokens;

@@ -5,7 +5,7 @@ use crate::support::shell::Shell;
 
 /// Runs every command that works without arguments or with the name of the group or resource, and only reads. Some
 /// are refused, and their errors must not have the secret either. The commands that fail are listed in `refused`.
-const READ_EVERYTHING: &str = r#"commands() { quorate "$@" --help | sed -n '/^Commands:/,/^$/s/^  \([a-z-]*\) .*/\1/p'; }
+pub(super) const READ_EVERYTHING: &str = r#"commands() { quorate "$@" --help | sed -n '/^Commands:/,/^$/s/^  \([a-z-]*\) .*/\1/p'; }
 {
     printf '%s\n' status validate check export history 'events --limit 0' 'explain G' 'explain G-app' 'plan node-loss'
     for noun in $(commands); do
@@ -40,7 +40,7 @@ fn secret_reaches_only_the_application() {
     for command in ["status", "export", "history", "events", "explain", "plan", "db", "group", "resource", "secret"] {
         assert!(!refused.lines().any(|line| line.split(' ').next() == Some(command)), "{command}:\n{refused}");
     }
-    sh.ok("quorate cluster backup saved; quorate report report.tgz; tar xf report.tgz; test -s quorate-report-*/nodes/n2.log");
+    sh.ok("quorate cluster backup saved; quorate report --private report.tgz; tar xf report.tgz; test -s quorate-report-*/nodes/n2.log");
     sh.eventually("ls node2/state/backups/*.backup");
     assert_eq!(sh.ok("grep -rlf value . | sort"), "./received\n./value\n");
     assert_eq!(sh.ok("stat -c %a saved report.tgz node2/state/backups/*.backup | uniq"), "600\n");

@@ -4,6 +4,7 @@ mod agents;
 mod backups;
 mod commit_safety;
 mod configuration;
+mod data_and_access;
 mod operation;
 mod recovery;
 

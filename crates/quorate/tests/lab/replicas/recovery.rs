@@ -85,7 +85,10 @@ fn adoption_keeps_unlogged_tables_and_ignores_an_old_recovery_target() {
     );
     assert_eq!(it.ok(it.db.create("")), "n1");
     assert_eq!(it.sh("n1", "sql 'table t'; sql 'show synchronous_commit'"), "7\nremote_apply");
-    it.sh("n1", "quorate group move DB n2; sql 'create table u ()'");
+    it.sh(
+        "n1",
+        "quorate resource set DB-replica EmptyUnloggedTables=1; quorate group move DB n2; sql 'create table u ()'",
+    );
     it.healthy();
 }
 

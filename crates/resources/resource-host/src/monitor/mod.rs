@@ -20,6 +20,7 @@ use crate::network::addresses::AttemptAddresses;
 use crate::process::attempt::AttemptProcesses;
 use crate::services::{AttemptServices, StopMode};
 use crate::storage::checkpoints::{Checkpoints, RestoreError};
+use crate::storage::data_identity;
 use crate::storage::disks::AttemptDisks;
 use crate::storage::volume_flush::flush_shared_volumes;
 use check_schedule::{ReadDelay, next_check};
@@ -229,6 +230,9 @@ impl Monitor {
                 Failure::new(Win32Code::ERROR_CLUSTER_RESOURCE_CONFIGURATION_ERROR, &self.context.start.secrets.error);
             return self.reporter.report_failed(&failure, true);
         }
+        if let Err(failure) = data_identity::verify(&self.context).await {
+            return self.reporter.report_failed(&failure, true);
+        }
         let limit = self.context.start.call_timeout();
         let restored = timeout(limit, self.checkpoints.restore(&self.context, &self.reporter)).await;
         if let Err(error) = restored.unwrap_or(Err(RestoreError::TimedOut)) {
@@ -293,6 +297,9 @@ impl Monitor {
         }
         if let Err(interruption) = self.call(resource_type, EntryPoint::Online).await {
             return interruption.into_start_outcome();
+        }
+        if let Err(failure) = data_identity::record(&self.context).await {
+            return Outcome::Failed(failure);
         }
         self.reporter.report(Status::Online);
         self.stop_retry.note_online();

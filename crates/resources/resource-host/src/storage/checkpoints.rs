@@ -7,6 +7,7 @@
 //! The application's user may control the path of a file, so every access goes through [`PinnedPath`].
 
 use super::crash_damage::{DirtyMarker, looks_damaged};
+use super::replaced_files::ReplacedFiles;
 use crate::monitor::reporter::AttemptReporter;
 use model::checkpoint::{Checkpoint, FILE_BYTES_MAX, FILES_BYTES_MAX, FileImage, SavedFile, total_size_error};
 use nix::unistd::{Gid, Group, Uid, User};
@@ -88,6 +89,8 @@ pub(crate) enum RestoreError {
 enum RestoreOutcome {
     Kept,
     Written,
+    /// The local copy had another content, which is now at this path.
+    Replaced(PathBuf),
     /// The local copy was damaged. Its content is now at this path.
     Repaired(PathBuf),
 }
@@ -125,15 +128,20 @@ impl Checkpoints {
         for (path, TrackedFile { image, is_own, .. }) in files {
             let Some(image) = image else { continue };
             let (file, target) = (path.clone(), PathBuf::from(&path));
-            let marker = marker.clone();
-            let written =
-                spawn_blocking(
-                    move || if is_own { restore_own(&target, &image, &marker) } else { restore(&target, &image) },
-                )
-                .await;
+            let (marker, replaced) = (marker.clone(), ReplacedFiles::new(&context.node.state_dir));
+            let written = spawn_blocking(move || match is_own {
+                true => restore_own(&target, &image, &marker),
+                false => restore_foreign(&target, &image, &replaced),
+            })
+            .await;
             match written.unwrap_or_else(|error| Err(io::Error::other(error))) {
                 Ok(RestoreOutcome::Written) => {
                     reporter.log(Stream::Host, &format!("{file} was restored from its last node"))
+                }
+                Ok(RestoreOutcome::Replaced(copy)) => {
+                    let copy = copy.display();
+                    let line = format!("{file} was restored from its last node; what this node had is in {copy}");
+                    reporter.log(Stream::Host, &line);
                 }
                 Ok(RestoreOutcome::Repaired(copy)) => {
                     let copy = copy.display();
@@ -317,6 +325,15 @@ fn restore_own(path: &Path, image: &FileImage, marker: &DirtyMarker) -> io::Resu
     }
 }
 
+/// Restores a file that another node was the last to save.
+fn restore_foreign(path: &Path, image: &FileImage, replaced: &ReplacedFiles) -> io::Result<RestoreOutcome> {
+    let copy = replaced.keep(path, &PinnedPath::resolve(path)?, &image.content).map_err(|error| {
+        io::Error::new(error.kind(), format!("no copy of the present file can be kept ({error}); move it away"))
+    })?;
+    let outcome = restore(path, image)?;
+    Ok(copy.map_or(outcome, RestoreOutcome::Replaced))
+}
+
 fn restore(path: &Path, image: &FileImage) -> io::Result<RestoreOutcome> {
     let pinned = PinnedPath::resolve(path)?;
     if matches!(read_pinned(&pinned, None), Ok(ReadOutcome::Read(_, Ok(present))) if present == *image) {
@@ -385,6 +402,20 @@ mod tests {
         assert_eq!(restore(&link, &image("port=81\n", 0o600)).unwrap(), RestoreOutcome::Written);
         assert!(link.is_symlink() && fs::read_to_string(&path).unwrap() == "port=81\n");
         assert_eq!(fs::read_dir(directory.path()).unwrap().count(), 2, "nothing else is left");
+    }
+
+    #[test]
+    fn edit_on_another_node_survives_in_a_copy() {
+        let directory = tempfile::tempdir().unwrap();
+        let (path, replaced) = (directory.path().join("web.conf"), ReplacedFiles::new(directory.path()));
+        let saved = image("saved", 0o600);
+        assert_eq!(restore_foreign(&path, &saved, &replaced).unwrap(), RestoreOutcome::Written);
+        fs::write(&path, "edited").unwrap();
+        let RestoreOutcome::Replaced(copy) = restore_foreign(&path, &saved, &replaced).unwrap() else { panic!() };
+        assert_eq!([&path, &copy].map(|file| fs::read_to_string(file).unwrap()), ["saved", "edited"]);
+        fs::write(&path, "edited again").unwrap();
+        restore_foreign(&path, &saved, &ReplacedFiles::new(&path)).unwrap_err();
+        assert_eq!(fs::read_to_string(&path).unwrap(), "edited again", "without a copy, nothing is overwritten");
     }
 
     #[test]

@@ -2,6 +2,8 @@
 
 pub(crate) mod checkpoints;
 mod crash_damage;
+pub(crate) mod data_identity;
 pub(crate) mod disks;
+mod replaced_files;
 pub(crate) mod volume_flush;
 pub(crate) mod volumes;

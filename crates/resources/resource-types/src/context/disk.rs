@@ -4,6 +4,7 @@
 use crate::{Call, Context, Failure, Process};
 use model::ResourceId;
 use model::disk_controls::GrowRequest;
+use os::PathCheck;
 use std::path::{Path, PathBuf};
 
 /// Returns the directory, under the node's state directory, that contains one directory per shared volume.
@@ -105,6 +106,17 @@ pub trait Disks {
 
     /// Has the kernel read the size of a disk that another node owns.
     fn rescan<'a>(&'a self, context: &'a Context, id: &'a str) -> Call<'a, Result<(), Failure>>;
+
+    /// Gives regular files to `user:group`, without following a link that other users can have made.
+    fn give_away<'a>(
+        &'a self,
+        context: &'a Context,
+        files: Vec<String>,
+        owner: String,
+    ) -> Call<'a, Result<(), Failure>>;
+
+    /// Checks a path that a program of root is going to open by its name.
+    fn check_path<'a>(&'a self, context: &'a Context, path: String, check: PathCheck) -> Call<'a, Result<(), Failure>>;
 
     /// Lets the owners of these files on shared volumes keep their access when the files are given to somebody else.
     fn keep_access<'a>(&'a self, context: &'a Context, files: Vec<String>) -> Call<'a, Result<(), Failure>>;

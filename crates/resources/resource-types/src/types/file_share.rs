@@ -10,6 +10,7 @@ use crate::context::shared_program::SharedProgram;
 use crate::exec::user_path::{PathError, UserPath};
 use crate::{Call, Context, Failure, ResourceType};
 use nfs::Export;
+use os::PathCheck;
 use resource_schema::Start;
 use resource_schema::types::file_share::{FILE_SHARE_PROTOCOL, PATH, is_nfs};
 use smb::SmbShare;
@@ -70,7 +71,11 @@ async fn check_directory(context: &Context) -> Result<(), Failure> {
 impl FileShare {
     async fn serve(&mut self, context: &Context) -> Result<(), Failure> {
         check_directory(context).await?;
-        match Share::read(context)? {
+        let share = Share::read(context)?;
+        // Samba opens files as the client's user. An NFS client can claim to be any user.
+        let check = if matches!(share, Share::Smb(_)) { PathCheck::Links } else { PathCheck::Parents };
+        context.disks().check_path(context, shared_path(&context.start)?.into(), check).await?;
+        match share {
             Share::Smb(share) => {
                 let server = share.serve(context).await?;
                 context.set_status(&share.description());

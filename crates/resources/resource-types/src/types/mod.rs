@@ -4,7 +4,7 @@
 mod cloud_witness;
 pub(crate) mod container;
 mod drbd;
-mod file_share;
+pub(crate) mod file_share;
 mod file_share_witness;
 pub(crate) mod generic_application;
 mod generic_script;

@@ -71,6 +71,7 @@ const ALLOWED: &[(&str, &[&str])] = &[
         "service",
         &[
             "os",
+            "postgresql",
             "model",
             "replication",
             "api",

@@ -104,6 +104,13 @@ fn check_secrets(known: &BuiltInType) {
         let is_encrypted = matches!(rule.place, SecretPlace::Encrypted(_)) && rule.place.includes(property);
         assert_eq!(rule.place.includes(property), is_masked || is_encrypted, "{name}: {property}");
     }
+    for property in rule.harmless {
+        // The types of addresses share one declaration.
+        let exists =
+            every_type().any(|other| other.safeguards.secrets.harmless == rule.harmless && has(other, property));
+        assert!(exists || rule.place == SecretPlace::Parameters, "{name}: {property}");
+        assert!(!rule.place.includes(property) && *property != ENVIRONMENT.name, "{name}: {property}");
+    }
     for property in rule.command_lines {
         assert!(has(known, property) && !rule.place.includes(property), "{name}: {property}");
     }
@@ -211,7 +218,10 @@ fn data_cells(known: &BuiltInType) -> String {
         Data::Image(property) => format!("in the file or on the device `{property}`"),
         Data::DomainImages(property) => format!("in the images that `{property}` lists"),
     };
-    format!("{place} | {}", if is_recorded(known.safeguards.data) { "yes" } else { "no" })
+    format!(
+        "{place} | {}",
+        code(&Vec::from_iter(["DataInUse", STORAGE_IN_USE.name].into_iter().filter(|it| has(known, it))))
+    )
 }
 
 fn secret_cells(known: &BuiltInType) -> String {
@@ -222,7 +232,7 @@ fn secret_cells(known: &BuiltInType) -> String {
         SecretPlace::Environment => "the variables in `Environment`".into(),
         SecretPlace::Parameters => "its parameters. Those with names like `dbpw` are also masked in its output".into(),
     };
-    format!("{place} | {}", code(known.safeguards.secrets.command_lines))
+    format!("{place} | {} | {}", code(known.safeguards.secrets.command_lines), code(known.safeguards.secrets.harmless))
 }
 
 fn serving_cell(known: &BuiltInType) -> String {

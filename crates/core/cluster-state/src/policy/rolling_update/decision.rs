@@ -140,7 +140,7 @@ impl State {
         let fault = HealthFault {
             id: FAULT_ID.into(),
             description: stopped.error.clone(),
-            provider: "quorate update".into(),
+            provider: model::health::UPDATE_PROVIDER.into(),
             ..HealthFault::default()
         };
         let mut commands = vec![Command::Cluster(ClusterCommand::AddHealthFault(fault))];

@@ -1,6 +1,7 @@
 //! Control codes of built-in types that need a look at this node's machine: its disks, its files and its network. The
 //! resource need not be online.
 
+mod data;
 mod dhcp;
 mod disk_info;
 mod disk_use;
@@ -28,6 +29,8 @@ pub(super) enum Handler {
     DiskIsReleased,
     DiskIsReachable,
     ResolvePath,
+    IdentifyData,
+    UnloggedRows,
     MachineNeeds,
     ResetImages(ResourceId),
     ReleaseLease(ResourceId),
@@ -44,6 +47,7 @@ pub(super) enum Handler {
 pub(super) fn handler(state: &State, request: &ControlResourceRequest) -> Option<Handler> {
     const APPLICATION: &str = generic_application::TYPE.name;
     const SCRIPT: &str = generic_script::TYPE.name;
+    const REPLICA: &str = resource_schema::types::postgresql::TYPE.name;
     const ADDRESS: &str = ip_address::IPV4_TYPE.name;
     if !request.resource.is_empty() {
         let id = state.resolve_resource(&request.resource).ok()?;
@@ -63,6 +67,8 @@ pub(super) fn handler(state: &State, request: &ControlResourceRequest) -> Option
         (PHYSICAL_DISK, disk_controls::IS_RELEASED) => Some(Handler::DiskIsReleased),
         (PHYSICAL_DISK, disk_controls::IS_REACHABLE) => Some(Handler::DiskIsReachable),
         (PHYSICAL_DISK, disk_controls::RESOLVE_PATH) => Some(Handler::ResolvePath),
+        (APPLICATION, disk_controls::IDENTIFY_DATA) => Some(Handler::IdentifyData),
+        (REPLICA, disk_controls::HAS_UNLOGGED_ROWS) => Some(Handler::UnloggedRows),
         (VIRTUAL_MACHINE, disk_controls::CHECK_MACHINE_NEEDS) => Some(Handler::MachineNeeds),
         (APPLICATION | SCRIPT, code::VALIDATE_PATH) => Some(Handler::File),
         (APPLICATION, code::GET_UPDATE_OUTPUT) => Some(Handler::UpdateOutput),
@@ -90,6 +96,8 @@ impl Handler {
             Handler::DiskIsReleased => disk_use::is_released(&api.settings.state_dir, input),
             Handler::DiskIsReachable => disk_use::is_reachable(input).await,
             Handler::ResolvePath => disk_use::resolve_path(input).await,
+            Handler::IdentifyData => data::identify(input).await,
+            Handler::UnloggedRows => data::has_unlogged_rows(api, state, input).await,
             Handler::MachineNeeds => {
                 crate::validate::machine_needs::check(api).await;
                 Ok(Vec::new())

@@ -112,7 +112,7 @@ fn evaluate_single(published: &PublishedState, query: Query, local: &LocalInfo<'
         }
         Query::Properties(request) => Found::Properties(properties(published, &request)?),
         Query::Key(request) => Found::Key(key(state, &request.path)?),
-        Query::Value(request) => Found::Value(value(state, &request.path, &request.name)?),
+        Query::Value(request) => Found::Value(value(published, &request.path, &request.name)?),
         Query::Events(request) => Found::Events(events(state, request)?),
         Query::CanDepend(request) => {
             state.can_depend(&request.resource, &request.provider)?;
@@ -120,7 +120,7 @@ fn evaluate_single(published: &PublishedState, query: Query, local: &LocalInfo<'
         }
         Query::Check(request) => Found::Accepted(check(state, request)? as i32),
         Query::VoterLoss(request) => Found::QuorumKept(keeps_quorum(published, &request)?),
-        Query::ReadBatch(request) => Found::ReadBatch(read_batch(state, request)?),
+        Query::ReadBatch(request) => Found::ReadBatch(read_batch(published, request)?),
         Query::Explain(request) => Found::Explanation(explanation::view(state, &request)?),
         // Lists are handled in `start`, and dry runs and assessments need more than this state.
         Query::Plan(_)
@@ -207,12 +207,21 @@ fn key(state: &State, path: &str) -> Result<wire::KeyView, Refusal> {
     })
 }
 
-fn value(state: &State, path: &str, name: &str) -> Result<wire::ValueView, Refusal> {
-    let key = state.hive().key(path).ok_or_else(|| key_not_found(path))?;
+/// A listing shows a mask in place of such a value. A program that asks for it would take the mask for the value.
+fn is_withheld(published: &PublishedState, value: &model::Value) -> bool {
+    published.is_filtered && value.texts().iter().any(|text| text.contains(model::secret::MASK))
+}
+
+fn value(published: &PublishedState, path: &str, name: &str) -> Result<wire::ValueView, Refusal> {
+    let key = published.state.hive().key(path).ok_or_else(|| key_not_found(path))?;
     let value = key.value(name).ok_or_else(|| {
         Refusal::new(Win32Code::ERROR_FILE_NOT_FOUND, format!("The key '{path}' has no value '{name}'"))
             .next(format!("quorate db list {}", shell_word(path)))
     })?;
+    if is_withheld(published, value) {
+        let message = format!("The value '{name}' may hold a secret, so it needs full access");
+        return Err(Refusal::new(Win32Code::ERROR_ACCESS_DENIED, message).next("quorate access list"));
+    }
     Ok(value_view(name, value))
 }
 
@@ -252,7 +261,7 @@ fn subject_id(state: &State, filter: &wire::SubjectFilter) -> Result<(ObjectKind
 }
 
 /// Reads all values from one published state, so the batch is consistent (CLUSREG_DATABASE_ISOLATE_READ).
-fn read_batch(state: &State, request: wire::ReadBatchQuery) -> Result<wire::ReadBatchResult, Refusal> {
+fn read_batch(published: &PublishedState, request: wire::ReadBatchQuery) -> Result<wire::ReadBatchResult, Refusal> {
     if request.steps.len() > BATCH_READS_MAX {
         let message =
             format!("A batch can read at most {BATCH_READS_MAX} values, but this one reads {}", request.steps.len());
@@ -264,7 +273,10 @@ fn read_batch(state: &State, request: wire::ReadBatchQuery) -> Result<wire::Read
             (_, true) => request.root.clone(),
             _ => format!("{}\\{}", request.root, step.path),
         };
-        let result = match state.hive().value(&path, &step.name) {
+        let result = match published.state.hive().value(&path, &step.name) {
+            Some(value) if is_withheld(published, value) => {
+                wire::read_result::Result::Error(Win32Code::ERROR_ACCESS_DENIED.number())
+            }
             Some(value) => wire::read_result::Result::Value(value_to_wire(value)),
             None => wire::read_result::Result::Error(Win32Code::ERROR_FILE_NOT_FOUND.number()),
         };
@@ -278,6 +290,7 @@ fn check(state: &State, request: wire::CheckQuery) -> Result<wire::Accepted, Ref
     let mut command = super::decode_command(request.command)?;
     super::agent_parameters::check_agent_parameters(state, &mut command)?;
     super::value_checks::check(state, &command)?;
+    super::checkpoint_checks::check(state, &command)?;
     let reply = state.would_reply(&command).ok_or_else(unsupported_query)??;
     Ok(proto::answer::accepted_to_wire(&reply))
 }

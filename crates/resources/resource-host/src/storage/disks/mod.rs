@@ -21,6 +21,7 @@ use command::to_failure;
 use health::Health;
 use model::disk_controls::GrowRequest;
 use multipath_key::MultipathKey;
+use os::PathCheck;
 use resource_types::{Call, Context, DiskSpec, DiskStatus, Disks, Failure, Process};
 use std::cell::{Cell, RefCell};
 use std::rc::Rc;
@@ -97,6 +98,21 @@ impl Disks for AttemptDisks {
             let rescan = DiskOperation::Rescan { disk: self.find(id)?.name };
             command::run(context, rescan).await.map_err(|error| to_failure(context, error))
         })
+    }
+
+    fn give_away<'a>(
+        &'a self,
+        context: &'a Context,
+        files: Vec<String>,
+        owner: String,
+    ) -> Call<'a, Result<(), Failure>> {
+        let operation = DiskOperation::GiveAway { files, owner };
+        Box::pin(async { command::run(context, operation).await.map_err(|error| to_failure(context, error)) })
+    }
+
+    fn check_path<'a>(&'a self, context: &'a Context, path: String, check: PathCheck) -> Call<'a, Result<(), Failure>> {
+        let operation = DiskOperation::CheckPath { path, check };
+        Box::pin(async { command::run(context, operation).await.map_err(|error| to_failure(context, error)) })
     }
 
     fn keep_access<'a>(&'a self, context: &'a Context, files: Vec<String>) -> Call<'a, Result<(), Failure>> {

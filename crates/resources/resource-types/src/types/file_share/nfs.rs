@@ -35,9 +35,9 @@ impl Export {
     /// Reads and validates the properties. Has no side effects.
     pub(crate) fn read(start: &Start) -> Result<Export, ConfigError> {
         let path = shared_path(start)?.trim_end_matches('/').to_owned();
-        if path.is_empty() || path.contains(char::is_whitespace) {
+        if path.is_empty() || path.contains(|c: char| c.is_whitespace() || "#\"\\".contains(c)) {
             return Err(ConfigError::invalid(format!(
-                "Path `{path}` cannot be exported: NFS needs a directory below / with no spaces in its path"
+                "Path `{path}` cannot be exported: NFS needs a directory below / with no spaces, quotes, backslashes or # in its path"
             )));
         }
         let clients: Vec<String> = start.list(CLIENTS).iter().map(|client| client.trim().to_owned()).collect();
@@ -46,7 +46,9 @@ impl Export {
                 "Clients has to say who may use it, such as 10.0.0.0/24, because NFS does not ask for a password",
             ));
         }
-        if let Some(bad) = clients.iter().find(|client| client.is_empty() || client.contains(char::is_whitespace)) {
+        let is_bad =
+            |client: &&String| client.is_empty() || client.starts_with('-') || client.contains(char::is_whitespace);
+        if let Some(bad) = clients.iter().find(is_bad) {
             return Err(ConfigError::invalid(format!("Clients contains `{bad}`, which is not a valid client")));
         }
         let access = if start.dword(READ_ONLY, 0) == 1 { "ro" } else { "rw" };

@@ -10,15 +10,14 @@ use crate::context::process::{Exit, ProcessCommand, Stream};
 use crate::context::shared_program::{SharedProgram, SharedProgramSpec};
 use crate::exec::path_lookup::find_program;
 use crate::exec::short_command;
-use crate::exec::user_path::{PathError, UserPath};
 use crate::{Context, Failure};
 use model::{Win32Code, limit};
+use os::PathCheck;
 use resource_schema::Start;
 use resource_schema::types::file_share::{
     CLIENTS, FILE_SHARE_ADDRESSES, FILE_SHARE_SERVER, MAX_USERS, OPTIONS, READ_ONLY, REMARK, SHARE_FLAGS, SHARE_NAME,
     STATE_DIRECTORY, check_share_name,
 };
-use std::fmt::Write;
 use std::io::ErrorKind;
 use std::net::{IpAddr, TcpListener};
 use std::path::PathBuf;
@@ -70,11 +69,7 @@ impl SmbShare {
         check_share_name(&name)?;
         let addresses = listen_addresses(context)?;
         let directory = context.node.state_dir.join("file-servers").join(start.group.to_string());
-        let state = match start.text(STATE_DIRECTORY).trim() {
-            "" => directory.clone(),
-            given if given.starts_with('/') => PathBuf::from(given),
-            given => return Err(ConfigError::invalid(format!("StateDirectory is `{given}`, but has to begin with /"))),
-        };
+        let state = state_directory(start)?.unwrap_or_else(|| directory.clone());
         let server_name = match start.text(FILE_SHARE_SERVER).trim() {
             "" => net_bios_name(&start.group_name),
             given => net_bios_name(given),
@@ -99,14 +94,14 @@ impl SmbShare {
         if !context.start.list(OPTIONS).is_empty() {
             testparm::check_section(context, &self.section).await?;
         }
-        self.create_directories(context).await.map_err(Failure::failed)?;
+        self.create_directories(context).await?;
         let configuration = self.configuration();
         let file_option = format!("--configfile={}", configuration.display());
         let arguments = ["--foreground", "--no-process-group", "--debug-stdout", &file_option];
         let command =
             ProcessCommand { receive_line: context.log_lines(), ..ProcessCommand::new(program.display(), arguments) };
         let (group, name, section, header) =
-            (context.start.group, self.name.clone(), self.section.clone(), self.global_section());
+            (context.start.group, self.name.clone(), self.section.clone(), self.global_section()?);
         let addresses = self.addresses.clone();
         let check = Rc::new(move || check_port(&addresses));
         let server = context
@@ -174,39 +169,47 @@ impl SmbShare {
         }
     }
 
-    async fn create_directories(&self, context: &Context) -> Result<(), PathError> {
+    /// `smbd` runs as root, and trusts what it finds in them.
+    async fn create_directories(&self, context: &Context) -> Result<(), Failure> {
         let databases = DIRECTORIES.map(|(_, name, mode)| (self.state.join(name), mode));
         for (directory, mode) in [(self.directory.clone(), 0o755)].into_iter().chain(databases) {
-            let directory = UserPath::new(context, directory, context.start.call_timeout());
-            directory.run("mkdir", &["-p", "-m", &format!("{mode:o}")]).await?;
+            context.disks().check_path(context, directory.display().to_string(), PathCheck::OwnDirectory(mode)).await?;
         }
         Ok(())
     }
 
     /// Returns the `[global]` section, which applies to all shares of the group.
-    fn global_section(&self) -> String {
+    fn global_section(&self) -> Result<String, ConfigError> {
         let addresses: Vec<String> = self.addresses.iter().map(ToString::to_string).collect();
-        let mut text = format!(
-            "# Made by quorate for each start. What every node is to add is in {ADMIN_SETTINGS}.\n\
-             [global]\n\
-             \tnetbios name = {}\n\
-             \tinterfaces = {}\n\
-             \tbind interfaces only = yes\n\
-             \tsmb ports = {PORT}\n\
-             \tdisable netbios = yes\n\
-             \tpassdb backend = tdbsam:{PASSWORD_DATABASE}\n\
-             \tmap to guest = Bad User\n\
-             \tload printers = no\n\
-             \tprintcap name = /dev/null\n\
-             \tdisable spoolss = yes\n",
-            self.server_name,
-            addresses.join(" "),
-        );
-        for (setting, name, _) in DIRECTORIES {
-            let _ = writeln!(text, "\t{setting} = {}", self.state.join(name).display());
+        let mut lines = vec![
+            format!("netbios name = {}", self.server_name),
+            format!("interfaces = {}", addresses.join(" ")),
+            "bind interfaces only = yes".into(),
+            format!("smb ports = {PORT}"),
+            "disable netbios = yes".into(),
+            format!("passdb backend = tdbsam:{PASSWORD_DATABASE}"),
+            "map to guest = Bad User".into(),
+            "load printers = no".into(),
+            "printcap name = /dev/null".into(),
+            "disable spoolss = yes".into(),
+        ];
+        lines.extend(DIRECTORIES.map(|(setting, name, _)| format!("{setting} = {}", self.state.join(name).display())));
+        lines.push(format!("include = {ADMIN_SETTINGS}"));
+        let section = write_section("global", &lines)?;
+        Ok(format!("# Made by quorate for each start. What every node is to add is in {ADMIN_SETTINGS}.{section}"))
+    }
+}
+
+pub(crate) fn state_directory(start: &Start) -> Result<Option<PathBuf>, ConfigError> {
+    match start.text(STATE_DIRECTORY).trim() {
+        "" => Ok(None),
+        given if given.starts_with('/') && !given.contains(|c: char| c.is_control() || c == '%') => {
+            Ok(Some(given.into()))
         }
-        let _ = writeln!(text, "\tinclude = {ADMIN_SETTINGS}");
-        text
+        given => Err(ConfigError::invalid(format!(
+            "StateDirectory is `{}`, but has to begin with /, and be one line without %",
+            given.escape_debug()
+        ))),
     }
 }
 
@@ -308,6 +311,11 @@ fn section(name: &str, start: &Start) -> Result<String, ConfigError> {
             }
         }
     }
+    write_section(name, &lines)
+}
+
+/// Writes every section of smb.conf. The format has no escapes, so what would not stay on its line is refused.
+fn write_section(name: &str, lines: &[String]) -> Result<String, ConfigError> {
     if let Some(line) = lines.iter().find(|line| line.contains(char::is_control)) {
         return Err(ConfigError::invalid(format!("`{}` has to be one line", line.escape_debug())));
     }

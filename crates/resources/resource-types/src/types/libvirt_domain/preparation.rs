@@ -4,7 +4,7 @@ use super::attempt_programs::{AttemptPrograms, virsh};
 use crate::Context;
 use crate::context::process::Stream;
 use libvirt::storage::{Located, Place, locate};
-use libvirt::{Definition, DomainState, Error, Programs, Purpose, replaced_images, snapshots, tpm};
+use libvirt::{Definition, DomainState, Error, Purpose, replaced_images, snapshots, tpm};
 use model::shell_word;
 use resource_schema::GROUP_DISKS;
 use resource_schema::types::libvirt_domain::{SNAPSHOTS, TPM_STATE};
@@ -36,14 +36,14 @@ pub(super) async fn prepare_storage(context: &Context, definition: &Definition) 
     let shared = Vec::from_iter(
         files.clone().filter(|data| data.place == Place::SharedVolume).map(|data| data.used.path.clone()),
     );
-    let files: Vec<&str> = files.map(|data| data.used.path.as_str()).collect();
+    let files = Vec::from_iter(files.map(|data| data.used.path.clone()));
     let user = match definition.qemu_user() {
         _ if files.is_empty() => None,
         None => virsh(context, timeout).qemu_user().await?,
         named => named,
     };
     let Some(user) = user.map(|user| user.replace('+', "")) else { return Ok(true) };
-    AttemptPrograms(context).run("chown", &[&["--", &user], &files[..]].concat(), timeout).await?;
+    context.disks().give_away(context, files, user).await.map_err(|failure| Error::Unusable(failure.message))?;
     let kept = if shared.is_empty() { Ok(()) } else { context.disks().keep_access(context, shared).await };
     Ok(kept.inspect_err(|failure| context.log(Stream::Host, &failure.message)).is_ok())
 }

@@ -1,0 +1,77 @@
+//! The record of the directory or file on which a resource has last run. A resource starts on no other, and on no older
+//! state of it (docs/applications.md#data-in-a-directory).
+
+use crate::declarations::Data;
+use crate::start::Start;
+use crate::storage_in_use::{SETTING, values};
+use model::Value;
+use model::property::row::{dword, list};
+use model::property::{Property, Range};
+
+pub const DATA_IN_USE: Property =
+    list("DataInUse", "the directory or file on which it has last run, and the number of that start").read_only();
+pub const GIVE_UP_DATA: Property = dword(
+    "GiveUpData",
+    0,
+    Range::Any,
+    "it may start on other data than that of the starts up to this number; with 4294967295, always",
+);
+
+#[derive(Clone, PartialEq, Eq, Debug)]
+pub struct DataInUse {
+    pub path: String,
+    /// What tells this directory or file from any other, and from a copy.
+    pub id: String,
+    /// Counts the starts.
+    pub generation: u32,
+    /// The data carries the generation too, so an older state of its disk shows.
+    pub is_stamped: bool,
+    pub node: String,
+    /// It is on the system disk of `node`, and not on one that may move.
+    pub is_local: bool,
+}
+
+/// Returns the path whose data is recorded, if the resource has one.
+pub fn path_of(start: &Start) -> Option<&str> {
+    let known =
+        crate::find(&start.type_name).filter(|known| known.private.iter().any(|it| it.name == DATA_IN_USE.name))?;
+    let (Data::Directory(property) | Data::Image(property)) = known.safeguards.data else { return None };
+    Some(start.text(property).trim().trim_end_matches('/')).filter(|path| path.starts_with('/'))
+}
+
+impl DataInUse {
+    pub fn stored(start: &Start) -> Option<DataInUse> {
+        let item = |key| values(start.list(DATA_IN_USE.name), key).next();
+        Some(DataInUse {
+            path: item(SETTING)?.into(),
+            id: item("id")?.into(),
+            generation: item("generation")?.parse().ok()?,
+            is_stamped: item("stamped")?.parse().ok()?,
+            node: item("node")?.into(),
+            is_local: item("local")?.parse().ok()?,
+        })
+    }
+
+    /// Returns the record that the next start has to match. Whoever names another path asks for other data.
+    pub fn required(start: &Start) -> Option<DataInUse> {
+        let is_given_up = |record: &DataInUse| record.generation <= start.dword(GIVE_UP_DATA.name, 0);
+        DataInUse::stored(start).filter(|record| Some(&*record.path) == path_of(start) && !is_given_up(record))
+    }
+
+    pub fn to_value(&self) -> Value {
+        let DataInUse { path, id, generation, is_stamped, node, is_local } = self;
+        Value::MultiSz(vec![
+            format!("{SETTING}={path}"),
+            format!("id={id}"),
+            format!("generation={generation}"),
+            format!("stamped={is_stamped}"),
+            format!("node={node}"),
+            format!("local={is_local}"),
+        ])
+    }
+
+    /// Returns the command with which an administrator accepts the loss of this data.
+    pub fn give_up_command(&self, resource: &str) -> String {
+        format!("quorate resource set {} {}={}", model::shell_word(resource), GIVE_UP_DATA.name, self.generation)
+    }
+}

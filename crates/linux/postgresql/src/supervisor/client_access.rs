@@ -1,0 +1,43 @@
+//! Keeps the cluster from letting in more clients than the administrator's own configuration does.
+
+use super::Supervisor;
+use super::rebuild::REMOTE_CLIENTS;
+use crate::config_files::{LAST_WORKING_FILE, RULES_POINTER_FILE, lines, settings_text};
+use crate::data_directory::{read_if_present, write_durably};
+use crate::error::{Error, Result};
+use crate::exposure::{first_wider_rule, listens_everywhere};
+use replication::request::Assignment;
+
+impl Supervisor {
+    /// Notes which file has the administrator's rules. With an error in the configuration, the last one stays.
+    pub(super) async fn locate_client_rules(&self) -> Result<()> {
+        let (main, pointer) =
+            (self.config.administrators_file(), self.config.local_directory().join(RULES_POINTER_FILE));
+        let known = read_if_present(&pointer)?;
+        match self.programs.value_in(&self.data, &main, "hba_file").await {
+            Ok(path) if path.trim_end() == known => Ok(()),
+            Ok(path) => write_durably(&pointer, path.trim_end()),
+            // The start fails and says why, or falls back to the last working configuration.
+            Err(Error::Program { .. }) => Ok(()),
+            Err(error) => Err(error),
+        }
+    }
+
+    /// Refuses data that the cluster has not run yet, if listening on every address would widen one of its rules.
+    pub(super) async fn check_exposure(&self, assignment: &Assignment) -> Result<()> {
+        if !assignment.context.is_adopting || self.config.local_directory().join(LAST_WORKING_FILE).exists() {
+            return Ok(());
+        }
+        self.locate_client_rules().await?;
+        // A database that a cluster has created, or a backup of one, has always listened everywhere.
+        let rules = self.config.client_rules(&[])?.replace(REMOTE_CLIENTS, "");
+        let Some(rule) = first_wider_rule(&rules, &assignment.context.client_subnets) else {
+            return Ok(());
+        };
+        let own = lines([("include", &*self.config.administrators_file().to_string_lossy())]);
+        let addresses = self.candidate_value("listen_addresses", &(own + &settings_text(&assignment.settings))).await?;
+        // The cluster does not override an address that the property Settings has.
+        let is_set = assignment.settings.iter().any(|item| item.to_lowercase().trim().starts_with("listen_addresses"));
+        if is_set || listens_everywhere(&addresses) { Ok(()) } else { Err(Error::WiderAccess(rule)) }
+    }
+}
