@@ -28,9 +28,11 @@ fn adoption_keeps_the_file_of_rules_and_widens_none() {
     it.sh("n1", &format!("echo 'host all all all scram-sha-256' >{DATA}/own.conf"));
     assert!(it.db.create("").is_err());
     it.sh("n1", "quorate events | grep 'host all all all scram-sha-256. would admit'");
-    it.sh("n1", "quorate resource set DB-replica 'Settings=listen_addresses=*'; quorate group online DB-replica DB");
+    it.sh("n1", "quorate resource set DB-replica 'Settings=listen_addresses=*'");
+    it.eventually("n1", "quorate group online DB-replica && quorate group online DB");
     it.healthy();
-    it.sh("n1", "PGPASSWORD= sql 'select 1' 127.0.0.1 2>&1 | grep 'no password supplied'");
+    let query = "select auth_method from pg_hba_file_rules where user_name = '{all}'";
+    assert_eq!(it.sh("n1", &format!("sql \"{query}\"")), "scram-sha-256", "the rules of initdb are not used");
 }
 
 #[test]
@@ -39,6 +41,7 @@ fn database_on_a_local_disk_stays_with_it() {
     let Some(it) = Fixture::start(2) else { return };
     for node in ["n1", "n2"] {
         it.sh(node, &format!("runuser -u postgres -- {}/initdb --no-sync {DATA}", it.bin_directory()));
+        it.sh(node, "install -d -o postgres /run/postgresql");
     }
     it.sh("n1", &format!("quorate role create database Solo --data {DATA} --address 10.77.0.100"));
     it.eventually("n1", "quorate resource properties Solo --private | grep node=n1");
