@@ -129,6 +129,10 @@ mirror() {
     admin lvcreate -y --type raid1 --nosync -L 8M two
     admin vgchange -an two
     rejects "LVM RAID" disk add "$(id_of_lun 7)" --mount /srv/two
+    lvm=$(readlink -f "$(command -v lvm)")
+    mv "$lvm" "$lvm.real" && cp /bin/false "$lvm"
+    rejects "content is unknown" disk add "$(id_of_lun 7)" --mount /srv/two
+    mv "$lvm.real" "$lvm"
 }
 
 array 1 9

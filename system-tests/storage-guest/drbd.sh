@@ -201,7 +201,7 @@ await 240 "$first says what it lacks" says_what_it_lacks "$second"
 waits "$first"
 
 begin "the copy that lacks writes is forced"
-NODE=$first on "${first#n}" quorate --cluster "/q/$first/quorate.sock" drbd force data || fail "it is refused"
+NODE=$first on "${first#n}" quorate --cluster "/q/$first/quorate.sock" drbd force data --accept-data-loss || fail "it is refused"
 must group online DB --node "$first"
 goes_on "$first"
 cp /q/taken-by-both /q/taken

@@ -34,6 +34,7 @@ const IDENTITY_KEYS: &[&str] = &[
     keys::EVICTED_NODES,
     keys::DELETED_NAMES,
     keys::VAULT,
+    keys::ACCOUNT_NAMES,
     token::KEYS,
     token::EXPIRY,
     https::KEY,

@@ -19,6 +19,9 @@ pub const PARAMETERS: &str = "Parameters";
 /// If this is 1 in a key of an application, accounts with `read` get the texts of that key and of those below it.
 pub const READABLE: &str = "ClusterReadable";
 
+/// The name that each user and group in the access list had where its rights were granted, by SID.
+pub const ACCOUNT_NAMES: &str = "ClusterAccountNames";
+
 /// Key with the cluster's encryption keys in wrapped form. Only services may change it.
 pub const VAULT: &str = "Cryptography";
 pub const VAULT_NODES: &str = "Cryptography\\Nodes";

@@ -42,6 +42,8 @@ pub enum Feature {
     TaskZones,
     /// The cluster knows whether a former node has had its present key (decision 0011).
     KeyExposure,
+    /// TakeFromOthers holds for one start (policies 25.8).
+    SingleTakeover,
 }
 
 /// Name of the validation check for what an upgrade changes.
@@ -65,7 +67,8 @@ impl Version {
             | Feature::AbandonedWork
             | Feature::CopyProviders
             | Feature::TaskZones
-            | Feature::KeyExposure => self.level >= 5,
+            | Feature::KeyExposure
+            | Feature::SingleTakeover => self.level >= 5,
         }
     }
 

@@ -1,7 +1,9 @@
 //! The cluster's access list (ACL), and the mapping between account names and SIDs.
 
 use crate::Client;
+use crate::database::registry::if_exists;
 use crate::query::unexpected;
+use api::keys::ACCOUNT_NAMES;
 use bytes::Bytes;
 use model::security::Descriptor;
 use model::security::access::{AccessList, Change, PROPERTY};
@@ -39,8 +41,27 @@ impl Client {
         if account.account().is_none() {
             return Err(unknown(&account.to_string()));
         }
-        let extra_steps = if change == Change::Forget { self.delete_token_steps(account).await? } else { Vec::new() };
+        let name = Some(account_name(account)).filter(|name| *name != account.to_string());
+        let extra_steps = match (change, account.account()) {
+            (Change::Forget, Some(Account::User(_) | Account::Group(_))) => self.name_steps(account, None).await?,
+            (Change::Allow(_), Some(Account::User(_) | Account::Group(_))) => self.name_steps(account, name).await?,
+            (Change::Forget, _) => self.delete_token_steps(account).await?,
+            _ => Vec::new(),
+        };
         self.change_access(account, change, &extra_steps).await
+    }
+
+    /// Returns the steps that note whom an id stands for. On another node it may be somebody else's.
+    async fn name_steps(&self, account: &Sid, name: Option<String>) -> Result<Vec<BatchStep>, Refusal> {
+        let (sid, value) = (account.to_string(), name.map(Value::Sz));
+        let stored =
+            if_exists(self.key(ACCOUNT_NAMES).await)?.into_iter().flat_map(|key| key.values).find(|it| it.0 == sid);
+        let step = match value {
+            _ if stored.map(|(_, name)| name) == value => return Ok(Vec::new()),
+            Some(value) => BatchStep::SetValue { name: sid, value },
+            None => BatchStep::DeleteValue { name: sid },
+        };
+        Ok(vec![BatchStep::CreateKey { path: ACCOUNT_NAMES.into() }, step])
     }
 
     /// Updates the access list and executes `extra_steps` in the same batch. Retries on concurrent modification.
@@ -93,7 +114,8 @@ impl Client {
 }
 
 /// Resolves an account name to a SID. Accepts a SID, a user, a group, `@` followed by a group, or `Everyone`. Users and
-/// groups are looked up on this machine (NSS); the resulting numeric id applies on every node.
+/// groups are looked up on this machine (NSS); the resulting numeric id applies on every node that
+/// has no other name for it.
 ///
 /// Fails with ERROR_INVALID_PARAMETER if the name is empty, and with ERROR_NONE_MAPPED if it is unknown.
 pub fn account_sid(name: &str) -> Result<Sid, Refusal> {

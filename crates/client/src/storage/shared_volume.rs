@@ -123,7 +123,6 @@ impl Client {
             let message = format!("{} is not a shared volume", disk.name);
             return Err(Refusal::new(Win32Code::ERROR_CLUSTER_NOT_SHARED_VOLUME, message).next("quorate volume list"));
         }
-        self.check_unused(&disk).await?;
         let storage = self.available_storage().await?;
         self.unmount_on_all_nodes(&disk).await?;
         let steps =
@@ -170,18 +169,8 @@ impl Client {
         }
     }
 
-    async fn check_unused(&self, disk: &ResourceView) -> Result<(), Refusal> {
-        let volume = self.volume(&disk.id).await?;
-        let used = volume.nodes.iter().filter(|node| !node.users.is_empty());
-        let used: Vec<String> = used.map(|node| format!("{} on {}", node.users, node.node)).collect();
-        if used.is_empty() {
-            return Ok(());
-        }
-        let message = format!("The shared volume {} is in use by {}", volume.name, used.join(", "));
-        Err(Refusal::new(Win32Code::ERROR_CLUSTER_SHARED_VOLUMES_IN_USE, message).next("quorate volume list"))
-    }
-
-    /// Unmounts the volume on all nodes while it is still being served, so that no writes are lost.
+    /// Unmounts the volume on all nodes while it is still being served, so that no writes are lost. The service refuses
+    /// that while a file is open.
     async fn unmount_on_all_nodes(&self, disk: &ResourceView) -> Result<(), Refusal> {
         self.set_resource_maintenance(&disk.id, true).await?;
         let deadline = Instant::now() + DETACH_TIMEOUT;

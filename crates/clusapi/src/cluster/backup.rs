@@ -7,7 +7,6 @@ use crate::session::Cluster;
 use crate::session::access::Access;
 use crate::sys::*;
 use model::Win32Code;
-use os::Durability::Durable;
 use std::io::{Error, ErrorKind};
 use std::path::Path;
 
@@ -15,13 +14,13 @@ use std::path::Path;
 const BACKUP_FILE: &str = "clusdb.quorate";
 
 exported! {
-    /// Writes a snapshot of the configuration to a directory, replacing an earlier backup.
+    /// Writes a snapshot of the configuration to a directory. An earlier one is kept, with `~` after its name.
     fn BackupClusterDatabase(hcluster: HCLUSTER, lpszpathname: PCWSTR) -> code u32 {
         let cluster = handle::get::<Cluster>(hcluster)?;
         let dir = marshal::read_str(lpszpathname)?;
         let file = cluster.query(async |client| client.backup().await)?;
         let path = Path::new(&dir).join(BACKUP_FILE);
-        os::file::replace(&path, &file, 0o666, Durable).map_err(|error| from_io_error(&error))
+        os::file::save(&path, &file, 0o600).map_err(|error| from_io_error(&error))
     }
 
     /// Restores the objects and keys of the local cluster from the backup in a directory. If objects were created or

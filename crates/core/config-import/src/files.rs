@@ -21,6 +21,11 @@ pub trait Files {
     fn is_executable(&self, _path: &Path) -> bool {
         true
     }
+
+    /// Returns true if the machine is known to have this user.
+    fn has_user(&self, _name: &str) -> bool {
+        false
+    }
 }
 
 /// Files in memory.

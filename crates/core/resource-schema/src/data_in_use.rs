@@ -5,17 +5,22 @@ use crate::declarations::Data;
 use crate::start::Start;
 use crate::storage_in_use::{SETTING, values};
 use model::Value;
-use model::property::row::{dword, list};
+use model::property::row::{dword, list, text};
 use model::property::{Property, Range};
 
 pub const DATA_IN_USE: Property =
     list("DataInUse", "the directory or file on which it has last run, and the number of that start").read_only();
+pub const DATA_DIRECTORY: Property =
+    text("DataDirectory", "the directory with its data; it starts on no other data than it has last used");
 pub const GIVE_UP_DATA: Property = dword(
     "GiveUpData",
     0,
     Range::Any,
     "it may start on other data than that of the starts up to this number; with 4294967295, always",
 );
+
+/// The command line of a database role begins like this, and its data is in its working directory.
+const DATABASE_ROLE: &str = "v=$(cat PG_VERSION) && ";
 
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub struct DataInUse {
@@ -36,7 +41,9 @@ pub fn path_of(start: &Start) -> Option<&str> {
     let known =
         crate::find(&start.type_name).filter(|known| known.private.iter().any(|it| it.name == DATA_IN_USE.name))?;
     let (Data::Directory(property) | Data::Image(property)) = known.safeguards.data else { return None };
-    Some(start.text(property).trim().trim_end_matches('/')).filter(|path| path.starts_with('/'))
+    let is_database = start.text(property).is_empty() && start.text("CommandLine").starts_with(DATABASE_ROLE);
+    let path = start.text(if is_database { "CurrentDirectory" } else { property });
+    Some(path.trim().trim_end_matches('/')).filter(|path| path.starts_with('/'))
 }
 
 impl DataInUse {

@@ -70,10 +70,9 @@ pub enum DiskOperation {
         files: Vec<String>,
         owner: String,
     },
-    /// Fails if other users could turn the path against root.
-    CheckPath {
-        path: String,
-        check: PathCheck,
+    /// Fails if other users could turn one of the paths against root.
+    CheckPaths {
+        paths: Vec<(String, PathCheck)>,
     },
     /// Labels an empty disk as this owner's witness disk, or verifies that it already is.
     Claim {

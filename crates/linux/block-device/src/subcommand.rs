@@ -59,9 +59,9 @@ pub fn run(mut arguments: impl Iterator<Item = OsString>) -> ExitCode {
         DiskOperation::GiveAway { files, owner } => {
             reply(files.iter().try_for_each(|file| file_system::give_away(file, &owner)))
         }
-        DiskOperation::CheckPath { path, check } => reply(
-            check.run(path.as_ref()).map_err(|error| DiskError::failed(format!("{path} cannot be used: {error}"))),
-        ),
+        DiskOperation::CheckPaths { paths } => reply(paths.iter().try_for_each(|(path, check)| {
+            check.run(path.as_ref()).map_err(|error| DiskError::failed(format!("{path} cannot be used: {error}")))
+        })),
         DiskOperation::Claim { disk, owner } => reply(retry_while_busy(|| witness::claim(machine, &disk, &owner))),
         DiskOperation::ReadBlock { id, block } => reply(witness::read(machine, &id, block)),
         DiskOperation::ReplaceBlock { id, block, before, after } => {

@@ -2,11 +2,12 @@
 
 use crate::{DiskError, Machine, Stack, mount_users, program};
 use os::mounts::{Mount, at};
+use os::{Held, PinnedPath};
 use rustix::fs::syncfs;
-use rustix::io::Errno;
 use rustix::mount::{UnmountFlags, unmount};
 use rustix::process::{Pid, Signal, getpid, getppid, kill_process};
 use std::fs::File;
+use std::io;
 use std::path::{Path, PathBuf};
 use std::thread::sleep;
 use std::time::{Duration, Instant};
@@ -23,7 +24,7 @@ pub(crate) enum UnmountError {
     #[error("{} is in use by {users}", .directory.display())]
     InUse { directory: PathBuf, users: String },
     #[error("{} cannot be unmounted: {source}", .directory.display())]
-    Refused { directory: PathBuf, source: Errno },
+    Refused { directory: PathBuf, source: io::Error },
     #[error("the disk may still be mounted: {0}")]
     Unknown(DiskError),
 }
@@ -78,21 +79,32 @@ pub(crate) fn unmount_all(machine: &Machine, stack: &Stack, directory: &Path, fo
 }
 
 fn sync_and_unmount(directory: &Path) -> Result<(), UnmountError> {
+    let refused = |source: io::Error| {
+        let (users, directory) = (mount_users::of(directory), directory.to_owned());
+        match source.kind() {
+            io::ErrorKind::ResourceBusy if !users.is_empty() => UnmountError::InUse { directory, users },
+            _ => UnmountError::Refused { directory, source },
+        }
+    };
+    // Whoever can change a directory above it could lead the name to another mount. Nobody can rename a mount point.
+    let parent = hold_parent(directory).map_err(refused)?;
+    let name = directory.file_name().unwrap_or_default();
     // A file system that is unmounted while it is frozen keeps its device, and cannot be thawed any more.
-    if program::run("fsfreeze", &["--unfreeze", &directory.to_string_lossy()]).is_ok() {
+    let for_child = Path::new(&parent.path_for_child().map_err(refused)?).join(name);
+    if program::run("fsfreeze", &["--unfreeze", &for_child.to_string_lossy()]).is_ok() {
         crate::subcommand::notify(&format!("{} was frozen, and is thawed", directory.display()));
     }
-    if let Ok(mounted) = File::open(directory) {
+    let point = parent.path().join(name);
+    if let Ok(mounted) = File::open(&point) {
         // If the disk rejects writes, the program that wrote gets the error.
         let _ = syncfs(mounted);
     }
-    unmount(directory, UnmountFlags::NOFOLLOW).map_err(|source| {
-        let (users, directory) = (mount_users::of(directory), directory.to_owned());
-        match source {
-            Errno::BUSY if !users.is_empty() => UnmountError::InUse { directory, users },
-            _ => UnmountError::Refused { directory, source },
-        }
-    })
+    unmount(&point, UnmountFlags::NOFOLLOW).map_err(|error| refused(error.into()))
+}
+
+/// Does not look at the mount point itself, whose file system may hang.
+fn hold_parent(point: &Path) -> io::Result<Held> {
+    PinnedPath::resolve(&point.with_file_name(".quorate-unmount")).map(PinnedPath::into_directory)
 }
 
 /// Kills the processes that use the matching mounts, and names them on stderr.
@@ -116,7 +128,11 @@ fn detach_below(mounts: &[Mount], directory: &Path, is_own: &impl Fn(&Mount) -> 
     let Some(first) = mounts.iter().position(|mount| mount.point == directory && is_own(mount)) else { return };
     let later = mounts[first + 1..].iter().rev().filter(|mount| mount.point.starts_with(directory));
     for mount in later.filter(|mount| mount.point != directory || !is_own(mount)) {
-        if unmount(&mount.point, UnmountFlags::NOFOLLOW | UnmountFlags::DETACH).is_ok() {
+        let detach = |parent: Held| {
+            let point = parent.path().join(mount.point.file_name().unwrap_or_default());
+            unmount(&point, UnmountFlags::NOFOLLOW | UnmountFlags::DETACH).is_ok()
+        };
+        if hold_parent(&mount.point).is_ok_and(detach) {
             crate::subcommand::notify(&format!("{} was in the way, and is unmounted", mount.point.display()));
         }
     }

@@ -66,7 +66,7 @@ pub async fn promote(client: &Client, resource: &str) -> Result<(), Refusal> {
 }
 
 fn refusal(error: &PromotionError<'_>, resource: &str, me: &str, group: &str, own: &str) -> Refusal {
-    let force = format!("quorate drbd force {}", shell_word(resource));
+    let force = format!("quorate drbd force {} --accept-data-loss", shell_word(resource));
     let state = format!("drbdadm status {resource}");
     let (message, next) = match error {
         PromotionError::BehindNode(node) => (

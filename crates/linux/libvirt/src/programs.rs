@@ -20,7 +20,7 @@ impl Programs for ChildProcesses {
             Ok(output) => Ok(output.stdout),
             Err(ProgramError::Failed(output)) => Err(Error::from_stderr(program, &output.stderr)),
             Err(ProgramError::NotInstalled { program }) => Err(Error::NotInstalled(program)),
-            Err(ProgramError::Io { source, .. }) => Err(Error::file(program)(source)),
+            Err(ProgramError::Io { source, .. } | ProgramError::Untrusted(source)) => Err(Error::file(program)(source)),
             Err(ProgramError::TimedOut { .. }) => {
                 Err(Error::TimedOut { program: program.to_owned(), seconds: timeout.as_secs() })
             }

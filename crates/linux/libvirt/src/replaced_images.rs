@@ -19,7 +19,7 @@ pub async fn mark(programs: &impl Programs, old: &str, new: &str, timeout: Durat
         programs.run("rm", &["-f", &link], timeout).await?;
     }
     if let Some(link) = link_of(old) {
-        programs.run("ln", &["-sfn", "--", new, &link], timeout).await?;
+        programs.run("ln", &["-sfT", "--", new, &link], timeout).await?;
     }
     Ok(())
 }

@@ -2,12 +2,14 @@
 //! ends, so the cluster keeps a copy.
 
 use crate::{Error, Snapshot};
+use os::PinnedPath;
 use std::fs;
 use std::io::{self, ErrorKind};
 use std::path::PathBuf;
 
 /// Every node stores the list again at each change.
 const STORED_BYTES_MAX: usize = 512 * 1024;
+const FILE_BYTES_MAX: u64 = 16 << 20;
 
 fn files(domain: &str) -> io::Result<Vec<PathBuf>> {
     let mut files = Vec::new();
@@ -27,12 +29,14 @@ pub fn exist(domain: &str) -> bool {
 }
 
 pub fn read(domain: &str) -> io::Result<Vec<String>> {
-    files(domain)?.iter().map(fs::read_to_string).collect()
+    // QEMU's user owns the directories above them.
+    let read = |file: &PathBuf| PinnedPath::resolve(file)?.read_for_root(FILE_BYTES_MAX);
+    files(domain)?.iter().map(|file| String::from_utf8(read(file)?).map_err(io::Error::other)).collect()
 }
 
 /// Removes what a loss of power has left of a domain that libvirt no longer knows.
 pub fn remove_stale(domain: &str) -> io::Result<()> {
-    files(domain)?.iter().try_for_each(fs::remove_file)
+    files(domain)?.iter().try_for_each(|file| fs::remove_file(PinnedPath::resolve(file)?.in_directory()))
 }
 
 /// Returns what the cluster keeps of these files, parents first. Leaves out the latest ones if they are too large.

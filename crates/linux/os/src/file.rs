@@ -1,5 +1,6 @@
 //! Replaces files atomically, and reads files that may be missing or may not be UTF-8.
 
+use crate::PinnedPath;
 use std::fs::{self, File};
 use std::io::{self, ErrorKind, Write};
 use std::os::unix::fs::OpenOptionsExt;
@@ -38,6 +39,21 @@ pub fn replace_shared(
 ) -> io::Result<()> {
     let temporary = Builder::new().prefix(".quorate-").suffix(".new").make_in(parent(path), |new| create(new, mode))?;
     commit(temporary, path, bytes, durability, prepare)
+}
+
+/// Writes a file that a user has named, maybe in a directory that others control. Another content that it had is kept
+/// as `NAME~`.
+pub fn save(path: &Path, bytes: &[u8], mode: u32) -> io::Result<()> {
+    let pinned = PinnedPath::resolve(path)?;
+    let has_other_content = match pinned.metadata() {
+        Err(error) if error.kind() == ErrorKind::NotFound => false,
+        Ok(old) if !old.is_file() => return Err(io::Error::new(ErrorKind::InvalidInput, "it is not a regular file")),
+        old => old?.len() > 0 && pinned.read_for_root(bytes.len() as u64).ok().is_none_or(|old| old != bytes),
+    };
+    let name = pinned.in_directory();
+    let mut copy = name.clone().into_os_string();
+    copy.push("~");
+    pinned.replace(bytes, mode, |_| if has_other_content { fs::rename(&name, &copy) } else { Ok(()) })
 }
 
 fn create(path: &Path, mode: u32) -> io::Result<File> {
@@ -118,6 +134,17 @@ mod tests {
         let other_writer = |_: &File| replace_shared(&path, b"first", 0o600, Durability::Volatile, |_| Ok(()));
         replace_shared(&path, b"last", 0o600, Durability::Volatile, other_writer).unwrap();
         assert_eq!(fs::read(&path).unwrap(), b"last");
+    }
+
+    #[test]
+    fn saving_keeps_another_content_and_follows_no_link_of_others() {
+        let directory = tempfile::tempdir().unwrap();
+        let path = |name| directory.path().join(name);
+        ["a", "bb", "bb"].iter().for_each(|text| save(&path("file"), text.as_bytes(), 0o600).unwrap());
+        assert_eq!(["file", "file~"].map(|name| fs::read_to_string(path(name)).unwrap()), ["bb", "a"]);
+        fs::set_permissions(&directory, std::os::unix::fs::PermissionsExt::from_mode(0o777)).unwrap();
+        std::os::unix::fs::symlink(directory.path(), path("link")).unwrap();
+        assert_eq!(save(&path("link/new"), b"", 0o600).unwrap_err().kind(), ErrorKind::PermissionDenied);
     }
 
     #[test]

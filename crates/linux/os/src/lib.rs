@@ -13,6 +13,7 @@ mod pinned_path;
 pub mod process;
 mod program;
 mod stamp;
+pub mod trusted_program;
 pub mod write_queue;
 
 pub use file::Durability;

@@ -41,6 +41,8 @@ pub enum Error {
         "its rule `{0}` would admit clients on every network of the node; narrow the rule, or set listen_addresses in the property Settings"
     )]
     WiderAccess(String),
+    #[error("one of its passwords has more than one line; set that secret again")]
+    PasswordLines,
     #[error("{program} failed: {reason}")]
     Program { program: &'static str, reason: String },
     #[error(transparent)]

@@ -1,10 +1,8 @@
 //! Finds client rules that an adoption would widen. A replica listens on every address, so a rule that has admitted
 //! nobody, because the server did not listen, would begin to.
 
+use model::Subnet;
 use std::net::IpAddr;
-
-/// An address, and the length of its prefix.
-type Range = (IpAddr, u32);
 
 const LOOPBACK: [&str; 2] = ["127.0.0.0/8", "::1/128"];
 
@@ -15,12 +13,11 @@ pub(crate) fn listens_everywhere(listen_addresses: &str) -> bool {
 /// Returns the first rule that may admit a client from outside this machine and `subnets`. What is not understood may.
 pub(crate) fn first_wider_rule(rules: &str, subnets: &[String]) -> Option<String> {
     let asked_for = subnets.iter().map(String::as_str).chain(LOOPBACK);
-    let allowed = Vec::from_iter(asked_for.filter_map(|subnet| parse_range(subnet, "")));
+    let allowed = Vec::from_iter(asked_for.filter_map(|subnet| subnet.parse::<Subnet>().ok()));
+    let is_allowed = |it: Subnet| allowed.iter().any(|outer| outer.prefix <= it.prefix && outer.contains(it.address));
     let is_narrow = |line: &str| match Vec::from_iter(line.replace(", ", ",").split_whitespace())[..] {
         [] | ["local", ..] | [_, _, _, "samehost", ..] | [_, _, _, _, "reject"] => true,
-        [_, _, _, source, mask, ..] => {
-            parse_range(source, mask).is_some_and(|range| allowed.iter().any(|outer| is_within(range, *outer)))
-        }
+        [_, _, _, source, mask, ..] => parse_source(source, mask).is_some_and(is_allowed),
         _ => false,
     };
     let rules = rules.replace("\\\n", "");
@@ -31,24 +28,15 @@ pub(crate) fn first_wider_rule(rules: &str, subnets: &[String]) -> Option<String
         .map(Into::into)
 }
 
-fn parse_range(source: &str, mask: &str) -> Option<Range> {
-    match source.split_once('/') {
-        Some((address, prefix)) => Some((address.parse().ok()?, prefix.parse().ok()?)),
-        None => Some((source.parse().ok()?, bits(mask.parse().ok()?).leading_ones())),
-    }
-}
-
-fn bits(address: IpAddr) -> u128 {
-    match address {
-        IpAddr::V4(address) => u128::from(address.to_bits()) << 96,
-        IpAddr::V6(address) => address.to_bits(),
-    }
-}
-
-fn is_within((inner, inner_prefix): Range, (outer, prefix): Range) -> bool {
-    inner.is_ipv4() == outer.is_ipv4()
-        && inner_prefix >= prefix
-        && (bits(inner) ^ bits(outer)).leading_zeros() >= prefix
+/// A rule has a prefix length, or a netmask as its next word.
+fn parse_source(source: &str, mask: &str) -> Option<Subnet> {
+    let with_mask = || {
+        let (address, mask) = (source.parse().ok()?, mask.parse::<IpAddr>().ok()?);
+        (0..=if mask.is_ipv4() { 32 } else { 128 })
+            .map(|prefix| Subnet { address: mask, prefix })
+            .find_map(|subnet| (subnet.mask() == mask).then_some(Subnet { address, ..subnet }))
+    };
+    source.parse().ok().or_else(with_mask)
 }
 
 #[cfg(test)]

@@ -6,7 +6,7 @@
 use crate::Config;
 use crate::config_files::REPLICATION_USER;
 use crate::data_directory::{read_if_present, remove, write_durably};
-use crate::error::Result;
+use crate::error::{Error, Result};
 use std::path::PathBuf;
 
 pub(crate) const PASSWORD_FILE: &str = "pgpass";
@@ -23,6 +23,10 @@ pub(crate) struct PasswordFile {
 
 impl PasswordFile {
     pub fn create(config: &Config) -> Result<PasswordFile> {
+        // The files from which libpq and `initdb` read a password have no escape for a line end.
+        if [&config.replication_password, &config.superuser_password].iter().any(|it| it.contains(['\r', '\n'])) {
+            return Err(Error::PasswordLines);
+        }
         let password = config.replication_password.replace('\\', "\\\\").replace(':', "\\:");
         let (directory, current) = (config.local_directory(), format!("*:*:*:{REPLICATION_USER}:{password}\n"));
         let texts =

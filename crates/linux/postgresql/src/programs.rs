@@ -81,15 +81,8 @@ impl Programs {
     }
 
     /// Returns the value of a setting with this configuration file, or the error in that file.
-    pub async fn configured_value(&self, data: &DataDirectory, file: &str, name: &str) -> Result<String> {
-        let data = data.path.to_string_lossy();
-        let arguments =
-            ["-C", name, "-D", &data, "-c", &format!("config_file={file}"), "-c", &format!("data_directory={data}")];
-        self.output("postgres", &arguments).await
-    }
-
-    /// Like [`Programs::configured_value`], for a server that is started with the directory of this file.
-    pub async fn value_in(&self, data: &DataDirectory, file: &Path, name: &str) -> Result<String> {
+    pub async fn configured_value(&self, data: &DataDirectory, file: impl AsRef<Path>, name: &str) -> Result<String> {
+        let file = file.as_ref();
         let (directory, data) = (file.parent().unwrap_or(file).to_string_lossy(), data.path.display());
         let (file, data) = (format!("config_file={}", file.display()), format!("data_directory={data}"));
         self.output("postgres", &["-C", name, "-D", &directory, "-c", &file, "-c", &data]).await

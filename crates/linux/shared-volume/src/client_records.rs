@@ -3,6 +3,7 @@
 use model::from_hex;
 use os::PinnedPath;
 use std::fs;
+use std::io::ErrorKind::{NotADirectory, NotFound, PermissionDenied};
 use std::io::Result;
 use std::path::Path;
 
@@ -19,10 +20,15 @@ pub type OpenRecords = fn(socket: &Path, group: &str) -> Result<Box<dyn ClientRe
 
 /// Moves the records from a directory with one file per client, which is named by the client's id in hexadecimal.
 pub(crate) fn move_files(directory: &Path, records: &mut dyn ClientRecords) -> Result<()> {
-    // The users of the volume may have put a link there.
-    let Ok(pinned) = PinnedPath::resolve(directory) else { return Ok(()) };
-    let files = fs::read_dir(pinned.in_directory()).into_iter().flatten().flatten();
-    files.filter_map(|file| from_hex(file.file_name().to_str()?)).try_for_each(|client| records.add(&client))?;
+    let listed = PinnedPath::resolve(directory).and_then(|pinned| Ok((fs::read_dir(pinned.in_directory())?, pinned)));
+    let (files, pinned) = match listed {
+        // The users of the volume may have put a link or a file there.
+        Err(error) if matches!(error.kind(), NotFound | NotADirectory | PermissionDenied) => return Ok(()),
+        listed => listed?,
+    };
+    for file in files {
+        file?.file_name().to_str().and_then(from_hex).map_or(Ok(()), |client| records.add(&client))?;
+    }
     // A volume that is read-only keeps the files. They name incarnations of nodes, and so expire with those.
     if fs::remove_dir_all(pinned.in_directory()).is_ok() {
         let _ = directory.parent().map(fs::remove_dir);

@@ -1804,7 +1804,11 @@ pub struct RotatedKey {
     pub missing: ::prost::alloc::vec::Vec<::prost::alloc::string::String>,
 }
 #[derive(Clone, Copy, PartialEq, Eq, Hash, ::prost::Message)]
-pub struct BackupRequest {}
+pub struct BackupRequest {
+    /// The node also keeps it among its automatic backups, as the state before a restore.
+    #[prost(bool, tag = "1")]
+    pub is_kept: bool,
+}
 #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
 pub struct BackupChunk {
     #[prost(bytes = "bytes", tag = "1")]

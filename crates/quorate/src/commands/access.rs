@@ -46,6 +46,7 @@ pub(super) async fn run(session: &Session<'_>, command: Arguments) -> Result<Out
                 .find_map(|line| line.strip_prefix("token "))
                 .filter(|_| certificate.is_none())
                 .map(str::to_owned);
+            make_output_private();
             let view = AccessTokenView {
                 account: token.account,
                 sid: token.sid.to_string(),
@@ -60,6 +61,16 @@ pub(super) async fn run(session: &Session<'_>, command: Arguments) -> Result<Out
         Arguments::Remove { account } => {
             set(session, account, AccessChange::Forget, |name| format!("Removed all entries for {name}")).await
         }
+    }
+}
+
+/// The shell creates the file of `>FILE` with the umask. A file that is appended to, such as a log, stays as it is.
+fn make_output_private() {
+    use rustix::fs::{FileType, Mode, fchmod, fstat};
+    let stdout = std::io::stdout();
+    if fstat(&stdout).is_ok_and(|file| FileType::from_raw_mode(file.st_mode).is_file() && file.st_size == 0) {
+        // If it is somebody else's file, the client refuses it later.
+        let _ = fchmod(&stdout, Mode::RUSR | Mode::WUSR);
     }
 }
 

@@ -21,7 +21,6 @@ use config_file::{
 };
 use model::GroupState;
 use model::{Hive, NodeId, fold};
-use os::Durability::Durable;
 use proto::command::Command;
 use proto::command::types::{ResourceCommand, Transaction};
 use std::collections::BTreeMap;
@@ -39,7 +38,7 @@ pub(super) async fn export(session: &Session<'_>, args: Export) -> Result<Outcom
     let exported = config_file::export(&session.client.configuration().await?, &args.names)?;
     match args.file {
         Some(file) => {
-            let written = os::file::replace(&file, exported.to_yaml().as_bytes(), 0o666, Durable);
+            let written = os::file::save(&file, exported.to_yaml().as_bytes(), 0o600);
             written.map_err(|error| Failure::io("Cannot write the configuration", &error))?;
             Ok(Outcome::done(Reply::Done, format!("Exported the configuration to {}", file.display())))
         }

@@ -70,6 +70,13 @@ impl Files for LocalFiles {
         Ok(Box::new(std::fs::File::open(path)?))
     }
 
+    fn has_user(&self, name: &str) -> bool {
+        matches!(
+            client::account_sid(name).ok().and_then(|sid| sid.account()),
+            Some(model::security::sid::Account::User(_))
+        )
+    }
+
     fn list(&self, directory: &Path) -> io::Result<Vec<String>> {
         let entries = std::fs::read_dir(Path::new(".").join(directory))?;
         entries.map(|entry| Ok(entry?.file_name().to_string_lossy().into_owned())).collect()

@@ -295,7 +295,13 @@ async function logOut() {
         assert.equal(await storedKey(), null);
     };
     const copy = String(await storedKey());
+    // Another browser has a copy of the key, and an open stream that has to end.
+    const other = await browser.newPage({ storageState: await page.context().storageState() });
+    await other.goto(page.url());
+    await other.getByRole('button', { name: 'Log out' }).waitFor();
     await leave();
+    await other.getByText('Your session is no longer valid').waitFor();
+    await other.close();
     await page.evaluate(copy => localStorage.setItem('quorate-session', copy), copy);
     await page.reload();
     await page.getByText('Your session is no longer valid').waitFor();

@@ -57,6 +57,8 @@ pub(crate) enum Either<First, Later> {
 impl Library {
     /// Loads the file, fetches its function table and notifies the resource type that it is starting.
     pub(crate) fn load(load: &Load) -> Result<Library, LoadError> {
+        os::trusted_program::check(&os::trusted_program::files(&[&load.path]))
+            .map_err(|error| LoadError { code: Win32Code::ERROR_ACCESS_DENIED, message: error.to_string() })?;
         // SAFETY: loading runs the library's initializers, which is intended.
         let file = unsafe { File::open(Some(load.path.as_str()), RTLD_NOW | RTLD_LOCAL) }.map_err(|error| {
             let message = format!("the library {} cannot be loaded: {}", load.path, reason(&error));

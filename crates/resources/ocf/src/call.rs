@@ -33,12 +33,13 @@ impl AgentCall<'_> {
         let mut command = Command::new(self.program);
         command.arg(self.argument).envs(self.variables.iter().map(|(name, value)| (name, value))).current_dir("/");
         let program = Program::from(command).timeout(self.timeout).stdout_limit(OUTPUT_BYTES_MAX);
+        let program = program.trusting(vec![self.program.display().to_string()]);
         let started_at = Instant::now();
         let (status, stdout, stderr) = match program.blocking_output_with(self.on_poll) {
             Ok(output) | Err(ProgramError::Failed(output)) => (Some(output.status), output.stdout, output.stderr),
             Err(ProgramError::TimedOut { stdout, stderr, .. }) => (None, stdout, stderr),
             Err(ProgramError::NotInstalled { .. }) => return Err(rustix::io::Errno::NOENT.into()),
-            Err(ProgramError::Io { source, .. }) => return Err(source),
+            Err(ProgramError::Io { source, .. } | ProgramError::Untrusted(source)) => return Err(source),
         };
         Ok(CallOutput { status, stdout, stderr, elapsed: started_at.elapsed() })
     }

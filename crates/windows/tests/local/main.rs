@@ -9,7 +9,8 @@ mod services;
 use services::start_cluster;
 use windows::Win32::Foundation::*;
 use windows::Win32::Networking::Clustering::*;
-use windows::core::{HSTRING, PCWSTR, w};
+use windows::Win32::System::Registry::{HKEY, KEY_READ};
+use windows::core::{HSTRING, PCWSTR, PWSTR, w};
 
 /// The SID of unauthenticated callers, and the access that they are granted.
 const ANONYMOUS: PCWSTR = w!("S-1-5-7");
@@ -49,6 +50,12 @@ fn functions_without_a_handle_use_the_local_cluster() {
         assert_eq!(ClusterSetAccountAccess(cluster, w!("root"), 3, 0), 0);
         assert_eq!(ClusterSetAccountAccess(cluster, ANONYMOUS, READ, 0), 0);
         check_read_only_user(&HSTRING::from(services.client_address.as_str()));
+        services.text(1, &["group", "create", "Shop"]);
+        services.text(1, &["group", "set", "Shop", "OnActiveCommand=true MARK"]);
+        let create = ["resource", "create", "shop", "--group", "Shop", "--type", "Generic Application"];
+        services.text(1, &[&create[..], &["CommandLine=shop MARK", "Environment=DSN=MARK"]].concat());
+        assert_eq!(find_marks(&local), [true; 4]);
+        assert_eq!(find_marks(&HSTRING::from(services.client_address.as_str())), [false; 4]);
     }
 }
 
@@ -101,5 +108,49 @@ unsafe fn check_read_only_user(remote: &HSTRING) {
                 assert_eq!(last_error(), expected);
             }
         }
+    }
+}
+
+/// Returns for each way to read a command line whether it shows its mark.
+unsafe fn find_marks(name: &HSTRING) -> [bool; 4] {
+    let has_mark = |read: &dyn Fn(*mut u8, &mut u32)| {
+        let (mut buffer, mut size) = (vec![0_u8; 1 << 16], 1 << 16);
+        read(buffer.as_mut_ptr(), &mut size);
+        buffer.windows(7).any(|bytes| bytes == b"M\0A\0R\0K")
+    };
+    // SAFETY: names are NUL-terminated, and each buffer has the size that goes with it.
+    unsafe {
+        let cluster = OpenClusterEx(name, GENERIC_READ.0, None);
+        let group = OpenClusterGroupEx(cluster, w!("Shop"), GENERIC_READ.0, None);
+        let resource = OpenClusterResourceEx(cluster, w!("shop"), GENERIC_READ.0, None);
+        let (root, mut key) = (GetClusterResourceKey(resource, KEY_READ.0).unwrap(), HKEY::default());
+        assert_eq!(ClusterRegOpenKey(root, w!("Parameters"), KEY_READ.0, &raw mut key), 0);
+        [
+            has_mark(&|buffer, size| {
+                let code = CLUSCTL_GROUP_GET_COMMON_PROPERTIES.0.cast_unsigned();
+                assert_eq!(ClusterGroupControl(group, None, code, None, 0, Some(buffer.cast()), *size, Some(size)), 0);
+            }),
+            has_mark(&|buffer, size| {
+                let (code, buffer) = (CLUSCTL_RESOURCE_GET_PRIVATE_PROPERTIES.0.cast_unsigned(), Some(buffer.cast()));
+                assert_eq!(ClusterResourceControl(resource, None, code, None, 0, buffer, *size, Some(size)), 0);
+            }),
+            has_mark(&|buffer, size| {
+                ClusterRegQueryValue(key, w!("CommandLine"), None, Some(buffer), Some(size));
+            }),
+            (0..20).any(|index| {
+                has_mark(&|buffer, size| {
+                    let (mut name, mut length) = ([0; 64], 64);
+                    ClusterRegEnumValue(
+                        key,
+                        index,
+                        PWSTR(name.as_mut_ptr()),
+                        &mut length,
+                        None,
+                        Some(buffer),
+                        Some(size),
+                    );
+                })
+            }),
+        ]
     }
 }

@@ -13,10 +13,11 @@ mod tests;
 
 use crate::Client;
 use crate::request::decode_failed;
+use api::record::SECRETS;
 use api::stored::text;
 use application_data::RestorePlan;
 use model::fold::fold;
-use model::hive::Key;
+use model::hive::{Key, join};
 use model::security::part;
 use model::{Guid, Hive, NodeId, Refusal, Win32Code};
 use prost::Message;
@@ -44,7 +45,11 @@ pub struct Restored {
 impl Client {
     /// Returns the verified contents of a backup file: a consistent snapshot of the configuration.
     pub async fn backup(&self) -> Result<Vec<u8>, Refusal> {
-        let mut chunks = self.call(BackupRequest {}, async |mut rpc, request| rpc.backup(request).await).await?;
+        self.fetch_backup(BackupRequest::default()).await
+    }
+
+    async fn fetch_backup(&self, request: BackupRequest) -> Result<Vec<u8>, Refusal> {
+        let mut chunks = self.call(request, async |mut rpc, request| rpc.backup(request).await).await?;
         let mut file = Vec::new();
         while let Some(chunk) = chunks.message().await.map_err(|status| self.refusal(&status))? {
             file.extend_from_slice(&chunk.data);
@@ -54,7 +59,8 @@ impl Client {
     }
 
     /// Restores a backup: the names, owners, members, dependencies and properties of objects, and all keys outside of
-    /// objects. The access list and the tokens are not restored.
+    /// objects. The access list and the tokens are not restored, and a secret that exists keeps its value. First the node
+    /// saves the present state among its automatic backups.
     ///
     /// If objects were created or deleted since the backup, `force` is required. Deleted objects are then recreated,
     /// offline and with new ids, and newer objects, secrets, alerts and node checks are left alone. A restore never starts, stops or deletes an object,
@@ -70,7 +76,16 @@ impl Client {
     /// The configuration is restored in one transaction, unless it is too large for one.
     /// A restore that fails later can be repeated.
     pub async fn restore(&self, file: &[u8], force: bool) -> Result<Restored, Refusal> {
-        let (mut target, current) = (parse_backup(file)?, parse_backup(&self.backup().await?)?);
+        self.restore_backup(parse_backup(file)?, force, false).await
+    }
+
+    /// Like [`Client::restore`], and gives the secrets the values that they had, even those that were replaced since.
+    pub async fn restore_with_secrets(&self, file: &[u8], force: bool) -> Result<Restored, Refusal> {
+        self.restore_backup(parse_backup(file)?, force, true).await
+    }
+
+    async fn restore_backup(&self, mut target: Backup, force: bool, with_secrets: bool) -> Result<Restored, Refusal> {
+        let current = parse_backup(&self.backup().await?)?;
         // The instance changes when quorum is forced or the cluster is rebuilt, but the ids of its objects do not.
         let origin = |backup: &Backup| backup.hive.value("", api::keys::CLUSTER_NAME_RESOURCE).cloned();
         if target.instance != current.instance && origin(&target) != origin(&current) {
@@ -83,6 +98,10 @@ impl Client {
             );
         }
         target.hive = recreated::with_current_ids(&target.hive, &current.hive);
+        // A secret that was replaced may have leaked, and what it opened has the new one.
+        for secret in current.hive.key(SECRETS).into_iter().flat_map(Key::subkeys).filter(|_| !with_secrets) {
+            drop(target.hive.delete_key(&join(SECRETS, secret.name()), true, target.taken));
+        }
         let difference = objects::Difference::between(&current.hive, &target.hive);
         if !force {
             difference.check_same_objects()?;
@@ -93,6 +112,9 @@ impl Client {
         let (steps, data) = plan_restore(&current.hive, &target.hive, &missing, owner, &mut crate::request::new_guid)?;
         let set_values: usize = steps.iter().map(changed_values).sum();
         let other_steps = steps.iter().filter(|step| changed_values(step) == 0).count();
+        if !self.is_planning() && (!steps.is_empty() || !data.batches.is_empty()) {
+            self.fetch_backup(BackupRequest { is_kept: true }).await?;
+        }
         self.execute_restore_steps(steps).await?;
         for steps in data.batches {
             self.batch("", steps).await?;

@@ -11,6 +11,7 @@ use model::property::Access;
 use model::{GroupId, NodeId, Refused, ResourceId, Value};
 
 pub(super) const PERSISTENT_STATE: &str = "PersistentState";
+use resource_schema::types::virtual_machine::TAKE_FROM_OTHERS;
 
 impl Apply<'_> {
     /// Persists the pause flag, so that a paused node is still paused after a restart.
@@ -77,6 +78,22 @@ impl Apply<'_> {
         }
         if any_changed {
             self.commit(draft);
+        }
+    }
+
+    /// Ends the consent to take a disk from others once the resource has it (policies 25.8). It would also take the disk
+    /// from whoever is given it later.
+    pub(crate) fn use_up_takeover(&mut self, resource: ResourceId) {
+        let (object, type_name) = (Object::Resource(resource), &self.state.config.resource(resource).type_name);
+        let path = model::hive::join(&object.path(), api::keys::PARAMETERS);
+        if resource_schema::data(type_name).recorded_device().is_some()
+            && self.state.hive.value(&path, TAKE_FROM_OTHERS) == Some(&Value::Dword(1))
+            && self.state.version().supports(model::Feature::SingleTakeover)
+        {
+            let (mut draft, off) = (Draft::new(self.state), Some(Value::Dword(0)));
+            if draft.change_property_if_different(&object, PropertyScope::Private, TAKE_FROM_OTHERS, off).is_ok() {
+                self.commit(draft);
+            }
         }
     }
 

@@ -53,6 +53,9 @@ pub fn import(files: &dyn Files, paths: &[PathBuf], nodes: &[String]) -> Result<
     Ok(Import::new(configuration, report, nodes.len()))
 }
 
+/// keepalived runs scripts as this user, if it exists and `script_user` names no other.
+const SCRIPT_USER: &str = "keepalived_script";
+
 struct NodeName<'a> {
     name: &'a str,
     /// keepalived's config ID, which is the host name by default.
@@ -95,7 +98,9 @@ impl Loader<'_> {
         }
         let (lines, conditions) =
             Preprocessor::new(self.files, path, id, &mut self.budget, &mut self.report).run(text)?;
-        let config = Config::read(&syntax::parse(&lines, &mut self.budget, &mut self.report)?, &mut self.report);
+        let mut config = Config::read(&syntax::parse(&lines, &mut self.budget, &mut self.report)?, &mut self.report);
+        config.script_user =
+            config.script_user.or_else(|| self.files.has_user(SCRIPT_USER).then(|| SCRIPT_USER.into()));
         if config.instances.is_empty() {
             self.report.refuse(&location.construct("file"), "it has no vrrp_instance; give the main file of each node");
         }

@@ -1,6 +1,7 @@
 //! `Container`: a podman or docker container.
 
 use crate::built_in::BuiltInType;
+use crate::data_in_use::{DATA_DIRECTORY, DATA_IN_USE, GIVE_UP_DATA};
 use crate::declarations::{Data, Proof, Runs, Safeguards, SecretPlace, SecretRule, Serving, StopCase, StopProof};
 use crate::health_properties::{HEALTH_CHECK, HEALTH_CHECK_TIMEOUT, STARTUP_TIME};
 use crate::leftover::{Leftover, LeftoverRule};
@@ -10,6 +11,7 @@ use model::property::row::{dword, text};
 pub const TYPE: BuiltInType = BuiltInType {
     private: &[
         text("Command", "the command and its arguments; if empty, the image's default"),
+        DATA_IN_USE,
         text("Engine", "podman or docker; if empty, the first of these that is installed on the node"),
         super::generic_application::ENVIRONMENT,
         HEALTH_CHECK,
@@ -19,6 +21,7 @@ pub const TYPE: BuiltInType = BuiltInType {
         STARTUP_TIME,
         dword(TERMINATE_DELAY, 10_000, Range::Any, "how long it may take to stop before it is killed").unit("ms"),
     ],
+    optional: &[DATA_DIRECTORY, GIVE_UP_DATA],
     can_be_copied: true,
     ..BuiltInType::new("Container", "container", SAFEGUARDS)
 };
@@ -29,11 +32,11 @@ const SAFEGUARDS: Safeguards = Safeguards {
         leftover: LeftoverRule::Always(Leftover::Nothing),
         cases: &[StopCase::usually("nothing", Proof::ControlGroup)],
     },
-    data: Data::Unknown("the image and the volumes in Options decide"),
+    data: Data::Directory(DATA_DIRECTORY.name),
     secrets: SecretRule {
         place: SecretPlace::Environment,
         command_lines: &["Command", "HealthCheck", "Image", "Options"],
-        harmless: &["Engine", "Image"],
+        harmless: &[DATA_DIRECTORY.name, DATA_IN_USE.name, "Engine", "Image"],
     },
     serving: Serving::HealthCheck,
 };

@@ -1,7 +1,7 @@
 //! `Generic Application`: any program that stays in the foreground.
 
 use crate::built_in::BuiltInType;
-use crate::data_in_use::{DATA_IN_USE, GIVE_UP_DATA};
+use crate::data_in_use::{DATA_DIRECTORY, DATA_IN_USE, GIVE_UP_DATA};
 use crate::declarations::{Data, Runs, Safeguards, SecretPlace, SecretRule, Serving, StopCase, StopProof};
 use crate::health_properties::{HEALTH_CHECK, HEALTH_CHECK_TIMEOUT, STARTUP_TIME};
 use crate::leftover::{Leftover, LeftoverRule};
@@ -28,7 +28,7 @@ pub const TYPE: BuiltInType = BuiltInType {
         USER,
     ],
     optional: &[
-        text(DATA_DIRECTORY, "the directory with its data; it starts on no other data than it has last used"),
+        DATA_DIRECTORY,
         GIVE_UP_DATA,
         dword(
             TERMINATE_DELAY,
@@ -49,13 +49,13 @@ const SAFEGUARDS: Safeguards = Safeguards {
         leftover: LeftoverRule::Always(Leftover::Nothing),
         cases: &[StopCase::PROCESSES],
     },
-    data: Data::Directory(DATA_DIRECTORY),
+    data: Data::Directory(DATA_DIRECTORY.name),
     secrets: SecretRule {
         place: SecretPlace::Environment,
         command_lines: &["CommandLine", "HealthCheck"],
         harmless: &[
             "CurrentDirectory",
-            DATA_DIRECTORY,
+            DATA_DIRECTORY.name,
             DATA_IN_USE.name,
             "Group",
             "Limits",
@@ -67,7 +67,6 @@ const SAFEGUARDS: Safeguards = Safeguards {
     serving: Serving::HealthCheck,
 };
 
-pub const DATA_DIRECTORY: &str = "DataDirectory";
 pub const STOP_SIGNAL: &str = "StopSignal";
 pub const TERMINATE_DELAY: &str = "TerminateDelay";
 pub const TERMINATE_DELAY_MS: u32 = 5_000;

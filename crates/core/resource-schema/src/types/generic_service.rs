@@ -2,6 +2,7 @@
 
 use crate::NameError;
 use crate::built_in::BuiltInType;
+use crate::data_in_use::{DATA_DIRECTORY, DATA_IN_USE, GIVE_UP_DATA};
 use crate::declarations::{Data, Proof, Runs, Safeguards, SecretRule, Serving, StopCase, StopProof};
 use crate::leftover::{LEFTOVER, Leftover, LeftoverRule, ResourceSettings};
 use model::property::Range;
@@ -10,6 +11,7 @@ use model::release::{TERMINATE_TIMEOUT, TERMINATE_TIMEOUT_MS};
 
 pub const TYPE: BuiltInType = BuiltInType {
     private: &[
+        DATA_IN_USE,
         text(SERVICE_NAME, "the systemd service: nginx, postgresql@15-main").required(),
         text("StartupParameters", "value of the variable STARTUP_PARAMETERS in the environment of the service"),
         text(UNIT_TYPE, "oneshot if the unit had that type at its last start; it then has the Leftover service")
@@ -17,6 +19,8 @@ pub const TYPE: BuiltInType = BuiltInType {
         dword("UseNetworkName", 0, SWITCH, "the service sees the network name of its group as its host name"),
     ],
     optional: &[
+        DATA_DIRECTORY,
+        GIVE_UP_DATA,
         text(
             LEFTOVER,
             "what remains until the unit is stopped, as with Type=oneshot: none, harmless, service or exclusive",
@@ -52,8 +56,11 @@ const SAFEGUARDS: Safeguards = Safeguards {
             },
         ],
     },
-    data: Data::Unknown("the unit decides"),
-    secrets: SecretRule::none("the unit has its own", &["Leftover", "ServiceName", "UnitType"]),
+    data: Data::Directory(DATA_DIRECTORY.name),
+    secrets: SecretRule::none(
+        "the unit has its own",
+        &[DATA_DIRECTORY.name, DATA_IN_USE.name, "Leftover", "ServiceName", "UnitType"],
+    ),
     serving: Serving::None("systemd only tells whether the unit is active"),
 };
 

@@ -24,7 +24,12 @@ pub const TYPE: BuiltInType = BuiltInType {
             "where its file system is mounted: /srv/data. With several partitions or logical volumes, name each: 1=/srv/data,2=/srv/log or data=/srv/data,log=/srv/log",
         ),
         STORAGE_IN_USE,
-        dword("TakeFromOthers", 0, SWITCH, "take the disk even if another cluster or program has reserved it"),
+        dword(
+            "TakeFromOthers",
+            0,
+            SWITCH,
+            "at the next start, take the disk even if another cluster or program has reserved it",
+        ),
         dword(
             USE_RESERVATIONS,
             1,

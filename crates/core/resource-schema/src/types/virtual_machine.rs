@@ -38,7 +38,12 @@ pub const TYPE: BuiltInType = BuiltInType {
         GIVE_UP_DATA,
         HEALTH_CHECK_GRACE,
         dword(SANDBOX, 1, SWITCH, "run QEMU as an unprivileged user and in its sandbox, as far as Options allow that"),
-        dword(TAKE_FROM_OTHERS, 0, SWITCH, "take its device even if another cluster or program has reserved it"),
+        dword(
+            TAKE_FROM_OTHERS,
+            0,
+            SWITCH,
+            "at the next start, take its device even if another cluster or program has reserved it",
+        ),
         dword(
             USE_RESERVATIONS,
             1,

@@ -4,6 +4,7 @@
 //! The node that receives the request decides: reads by the list that it has applied, changes by the latest committed
 //! list. `apply` checks the rights of a token again.
 
+mod account_names;
 mod authorization;
 pub(crate) mod local_connector;
 mod socket_mode;
@@ -93,7 +94,12 @@ impl Access {
         let listed = |sids: &[Sid]| list.map_or(Rights::NONE, |list| list.rights(sids));
         match principal {
             Principal::Administrator { .. } => Rights::ALL,
-            Principal::Local { sids, .. } => listed(sids),
+            Principal::Local { sids, .. } => {
+                let own = sids.iter().filter(|sid| account_names::is_same_account(published.state.hive(), sid));
+                // A block holds for an id, whatever its name is.
+                let (all, own) = (listed(sids), listed(&Vec::from_iter(own.cloned())));
+                Rights::from_bits(all.bits() & own.bits())
+            }
             Principal::Network => listed(&[Account::Anonymous.sid(), Account::Everyone.sid()]),
             Principal::Remote { key: Some(key), .. } if has_expired(published.state.hive(), *key, wall_time()) => {
                 Rights::NONE

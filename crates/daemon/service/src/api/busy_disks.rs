@@ -5,6 +5,7 @@ use super::resource_control::send_to;
 use crate::api_handle::ClientApi;
 use crate::finding::finding;
 use crate::runtime::display::node_name;
+use crate::volumes::Volumes;
 use cluster_state::State;
 use cluster_state::command::{Command, GroupCommand, ResourceCommand};
 use model::disk_controls::GET_USERS;
@@ -83,6 +84,22 @@ pub(super) async fn check(api: &ClientApi, state: &State, disks: Vec<(ResourceId
         }
     }
     Ok(())
+}
+
+/// Refuses the maintenance mode of a shared volume on which files are open: it unmounts the volume under them.
+pub(super) async fn check_volume(api: &ClientApi, state: &State, resource: &str) -> Result<(), Refusal> {
+    let Some(id) = state.resolve_resource(resource).ok().filter(|id| state.is_shared_volume(*id)) else {
+        return Ok(());
+    };
+    let volumes = Volumes::new(api.clone()).cluster_status().await.volumes;
+    let Some(volume) = volumes.iter().find(|volume| volume.resource_id == id.to_string()) else { return Ok(()) };
+    let used = volume.nodes.iter().filter(|node| !node.users.is_empty() && !volume.maintenance);
+    let used = Vec::from_iter(used.map(|node| format!("{} on {}", node.users, node.node)));
+    if used.is_empty() {
+        return Ok(());
+    }
+    let message = format!("The shared volume {} is in use by {}", volume.name, used.join(", "));
+    Err(Refusal::new(Win32Code::ERROR_CLUSTER_SHARED_VOLUMES_IN_USE, message).next("quorate volume list"))
 }
 
 /// Names the processes that a drain or a failover would kill.

@@ -19,9 +19,6 @@ pub(super) fn applies_to(command: &Command) -> bool {
 }
 
 pub(super) fn check(state: &State, command: &Command) -> Result<(), Refusal> {
-    if !applies_to(command) {
-        return Ok(());
-    }
     let after = state.after(command);
     let config = after.config();
     for resource in config.resources.values().filter(|resource| config.is_in_template(resource.id)) {

@@ -32,9 +32,13 @@ pub(super) fn questions(state: &State, command: &Command) -> Vec<Question> {
         Command::Node(NodeCommand::Drain { node, .. }) => {
             state.resolve_node(node).map(|node| Vec::from_iter(state.groups_owned_by(node))).unwrap_or_default()
         }
-        // A rolling restart ends with a switchover.
-        Command::Resource(ResourceCommand::Restart { resource }) => {
+        // A rolling restart ends with a switchover, and the start after a stop with a promotion.
+        Command::Resource(ResourceCommand::Restart { resource } | ResourceCommand::Offline { resource, .. }) => {
             return Vec::from_iter(state.resolve_resource(resource).ok().and_then(|id| about_unlogged_rows(state, id)));
+        }
+        Command::Group(GroupCommand::Offline { group, .. }) => {
+            let resources = state.resolve_group(group).into_iter().flat_map(|id| &state.config().groups[&id].resources);
+            return resources.filter_map(|id| about_unlogged_rows(state, *id)).collect();
         }
         // The drains of a rolling update are no commands, so they are asked about at its start.
         _ if rolling_update::changes_run(command) && !UpdateRun::is_stored_as_active(state.hive()) => {
@@ -108,7 +112,7 @@ pub(super) async fn check(api: &ClientApi, state: &State, questions: Vec<Questio
                 if !is_answer(api, primary, request, &[0]).await {
                     let name = &state.config().resources[&id].name;
                     let message = format!(
-                        "A switchover of \"{name}\" empties its unlogged tables, which may have rows; make them logged, or accept that"
+                        "The next promotion of \"{name}\" empties its unlogged tables, which may have rows; make them logged, or accept that"
                     );
                     let next =
                         format!("quorate resource set {} {}=1", shell_word(name), postgresql::EMPTY_UNLOGGED_TABLES);

@@ -127,8 +127,12 @@ impl wire::cluster_server::Cluster for ClientApi {
 
     type BackupStream = Streaming<wire::BackupChunk>;
 
-    async fn backup(&self, _: Request<wire::BackupRequest>) -> Reply<Self::BackupStream> {
+    async fn backup(&self, request: Request<wire::BackupRequest>) -> Reply<Self::BackupStream> {
         let published = self.router.read().await.map_err(|refusal| refusal_to_status(&refusal))?;
+        if request.get_ref().is_kept {
+            let kept = crate::tasks::backups::keep_before_restore(&self.settings.state_dir, published.state.clone());
+            kept.await.map_err(|refusal| refusal_to_status(&refusal))?;
+        }
         Ok(Response::new(backup::stream(published)))
     }
 
@@ -304,9 +308,6 @@ impl ClientApi {
         Access::new(self.router.clone()).check(principal, command.required_rights())?;
         if value_checks::applies_to(&command) {
             value_checks::check(&Box::pin(self.router.read()).await?.state, &command)?;
-        }
-        if checkpoint_checks::applies_to(&command) {
-            checkpoint_checks::check(&Box::pin(self.router.read()).await?.state, &command)?;
         }
         if let Command::Cluster(ClusterCommand::SetWitness { resource }) = &command {
             Box::pin(try_witness(&self.witnesses, &self.router, self.me(), resource)).await?;

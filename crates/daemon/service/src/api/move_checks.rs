@@ -6,13 +6,16 @@ use crate::api_handle::ClientApi;
 use crate::peers::said_off::{self, SaidOff};
 use crate::system::clock::boot_time;
 use cluster_state::State;
-use cluster_state::command::{Command, NodeCommand};
+use cluster_state::command::{Command, NodeCommand, ResourceCommand};
 use model::{Refusal, shell_word};
 
 /// The rare steps are boxed, because their large futures would slow down every request.
 pub(super) async fn check(api: &ClientApi, state: &State, command: &Command) -> Result<(), Refusal> {
     if let Command::Node(NodeCommand::ConfirmOff { node }) = command {
         return Box::pin(check_silence(api, state, node)).await;
+    }
+    if let Command::Resource(ResourceCommand::SetMaintenance { resource, on: true }) = command {
+        return Box::pin(busy_disks::check_volume(api, state, resource)).await;
     }
     let disks = busy_disks::affected_by(state, command);
     if !disks.is_empty() {

@@ -1,6 +1,7 @@
-//! Refuses private properties that can work on no node, and the deletion of a secret that is in use. The state machine
+//! Refuses private properties that can work on no node, useless checkpoints, and the deletion of a secret that is in use. The state machine
 //! does not, because its decisions cannot change within a functional level.
 
+use super::checkpoint_checks;
 use crate::vault::{no_such_secret, refuse_in_command_line};
 use api::record::{RecordKind, SECRETS};
 use cluster_state::State;
@@ -14,16 +15,23 @@ use resource_schema::Start;
 use std::collections::{BTreeMap, BTreeSet};
 
 pub(super) fn applies_to(command: &Command) -> bool {
+    has_values(command) || checkpoint_checks::applies_to(command)
+}
+
+fn has_values(command: &Command) -> bool {
     match command {
         Command::Resource(ResourceCommand::SetProperties { scope, .. })
         | Command::ResourceType(ResourceTypeCommand::SetProperties { scope, .. }) => *scope == PropertyScope::Private,
         Command::Registry(RegistryCommand::DeleteKey { path, .. }) => RecordKind::of(path) == Some(RecordKind::Secret),
-        Command::Transaction(transaction) => transaction.steps.iter().any(applies_to),
+        Command::Transaction(transaction) => transaction.steps.iter().any(has_values),
         _ => false,
     }
 }
 
 pub(super) fn check(state: &State, command: &Command) -> Result<(), Refusal> {
+    if checkpoint_checks::applies_to(command) {
+        checkpoint_checks::check(state, command)?;
+    }
     let mut created = Created::default();
     let Command::Transaction(transaction) = command else { return check_step(state, &created, command) };
     let created_key = |step: &'_ Command| match step {
@@ -38,7 +46,7 @@ pub(super) fn check(state: &State, command: &Command) -> Result<(), Refusal> {
         }
         let checked = match step {
             // Other steps may delete or change the users of the secret.
-            Command::Registry(RegistryCommand::DeleteKey { path, .. }) if applies_to(step) => {
+            Command::Registry(RegistryCommand::DeleteKey { path, .. }) if has_values(step) => {
                 let after = after.get_or_insert_with(|| state.after(command));
                 // If the key is still there, the state machine refuses the transaction for a reason of its own.
                 if after.hive().key(path).is_some() { Ok(()) } else { check_unused(after, path) }
@@ -61,7 +69,7 @@ struct Created<'a> {
 /// Unknown objects are left to the state machine.
 fn check_step(state: &State, created: &Created<'_>, step: &Command) -> Result<(), Refusal> {
     let (start, changes) = match step {
-        _ if !applies_to(step) => return Ok(()),
+        _ if !has_values(step) => return Ok(()),
         Command::Resource(ResourceCommand::SetProperties { resource, changes, .. }) => {
             match created.types.get(&fold(resource)) {
                 Some(type_name) => (state.spec_of_type(type_name), changes),

@@ -9,6 +9,7 @@ use super::{
 use host_proto::start_to_wire;
 use libvirt::migration::Stage;
 use model::{Attempt, Guid, NodeId, ResourceId};
+use os::PinnedPath;
 use peer_proto::peer::MachineFrame;
 use resource_types::MACHINE_MEMORY;
 use std::time::Duration;
@@ -77,7 +78,10 @@ impl LiveMigrations {
             .await
             .map_err(MigrationError::qmp)?;
         qmp.execute(&migrate_command("migrate-incoming", &socket)).await.map_err(MigrationError::qmp)?;
-        UnixStream::connect(&socket).await.map_err(MigrationError::Connect)
+        // QEMU's user has made the socket, and could put a link to another one in its place.
+        let held =
+            PinnedPath::resolve(&socket).and_then(|pinned| pinned.hold_socket()).map_err(MigrationError::Connect)?;
+        UnixStream::connect(held.path()).await.map_err(MigrationError::Connect)
     }
 
     /// Stops the waiting QEMU unless an attempt has started here, which has resumed or replaced it. So this never stops

@@ -135,6 +135,7 @@ impl Job {
     }
 
     fn start(&self, command: &str) -> io::Result<()> {
+        os::trusted_program::check(&os::trusted_program::files_of_line(command))?;
         fs::DirBuilder::new().recursive(true).mode(0o700).create(&self.directory)?;
         let directory = self.directory.canonicalize()?;
         fs::write(directory.join("command"), command)?;

@@ -1,7 +1,7 @@
 //! Prepares the programs that the service runs for users: alert commands, fence agents, node checks and hooks.
 
 use super::open_files_limit::restore_for_child;
-use os::Program;
+use os::{Program, trusted_program};
 use std::process::Command;
 
 /// The shell gets its command from the environment. In its arguments, `pgrep -f` and `ps` would find what they look for.
@@ -12,22 +12,28 @@ const LINE_VARIABLE: &str = "_L";
 pub fn program(args: &[&str]) -> Program {
     let mut command = Command::new(args.first().copied().unwrap_or_default());
     command.args(args.iter().skip(1)).current_dir("/");
-    Program::from(command).on_spawn(restore_for_child)
+    Program::from(command).on_spawn(restore_for_child).trusting(trusted_program::files(args))
 }
 
 /// Like [`program`], at low priority.
 pub fn niced(args: &[&str]) -> Program {
-    program(&[&["nice", "-n", "10"], args].concat())
+    program(&[&["nice", "-n", "10"], args].concat()).trusting(trusted_program::files(args))
 }
 
 /// Returns a shell command that runs as `user`, unless that is empty.
 pub fn shell(line: &str, user: &str) -> Program {
-    program(&shell_args(user)).envs([(LINE_VARIABLE, line)])
+    with_line(program(&shell_args(user)), line, user)
 }
 
 /// Like [`shell`], at low priority.
 pub fn niced_shell(line: &str, user: &str) -> Program {
-    niced(&shell_args(user)).envs([(LINE_VARIABLE, line)])
+    with_line(niced(&shell_args(user)), line, user)
+}
+
+/// Whoever names the user has decided whose rights the command gets.
+fn with_line(shell: Program, line: &str, user: &str) -> Program {
+    let files = if user.is_empty() { trusted_program::files_of_line(line) } else { Vec::new() };
+    shell.envs([(LINE_VARIABLE, line)]).trusting(files)
 }
 
 fn shell_args(user: &str) -> Vec<&str> {

@@ -2,6 +2,7 @@
 
 use crate::api_handle::ClientApi;
 use cluster_state::State;
+use model::{Refusal, Win32Code, shell_word};
 use os::Durability::Durable;
 use proto::backup::{Backup, encode_backup};
 use std::os::unix::fs::DirBuilderExt;
@@ -64,6 +65,19 @@ pub async fn watch(api: ClientApi) {
     }
 }
 
+/// Keeps what a restore is about to overwrite. `revert` undoes only the changes of the configuration.
+pub async fn keep_before_restore(state_dir: &Path, state: State) -> Result<(), Refusal> {
+    let name = format!("before-restore-{}-{:020}", jiff::Timestamp::now().strftime("%Y%m%dT%H%M%S"), state.index());
+    let directory = state_dir.join(DIRECTORY);
+    let next = format!("df {}", shell_word(&state_dir.to_string_lossy()));
+    let stored = tokio::task::spawn_blocking(move || store(&directory, &name, &encode(&state))).await;
+    stored.unwrap_or_else(|error| Err(io::Error::other(error))).map_err(|error| {
+        let message = format!("The present state cannot be saved before the restore: {error}");
+        Refusal::new(Win32Code::ERROR_INVALID_STATE, message).next(next)
+    })
+}
+
+/// Keeps the latest files whose names have the length of this one.
 fn store(directory: &Path, name: &str, backup: &[u8]) -> io::Result<()> {
     fs::DirBuilder::new().recursive(true).mode(0o700).create(directory)?;
     let newest = directory.join(name).with_extension(EXTENSION);

@@ -13,6 +13,8 @@ pub enum PathCheck {
     OwnDirectory(u32),
     /// Only root can put something else at the path.
     Parents,
+    /// Only root can change the file, or put another one in its place.
+    File,
 }
 
 impl PathCheck {
@@ -26,6 +28,7 @@ impl PathCheck {
                 PathCheck::Parents.run(&path.join("entry"))
             }
             PathCheck::Parents => PinnedPath::resolve(path)?.require_trusted(),
+            PathCheck::File => PinnedPath::resolve(path)?.require_trusted_file(),
         }
     }
 }

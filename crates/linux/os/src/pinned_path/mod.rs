@@ -16,7 +16,7 @@ use std::fs::{File, Metadata};
 use std::io::{self, ErrorKind, Read, Write};
 use std::os::fd::{AsFd, AsRawFd};
 use std::os::unix::ffi::OsStrExt;
-use std::os::unix::fs::MetadataExt;
+use std::os::unix::fs::{FileTypeExt, MetadataExt};
 use std::path::{Path, PathBuf};
 
 /// The kernel's limit for one path.
@@ -64,8 +64,12 @@ enum Refusal {
     Private(PathBuf),
     #[error("users other than root can change {0}")]
     Untrusted(PathBuf),
+    #[error("users other than root can change it")]
+    Writable,
     #[error("it is not a regular file")]
     NotRegular,
+    #[error("it is not a socket")]
+    NotSocket,
 }
 
 impl From<Refusal> for io::Error {
@@ -86,11 +90,10 @@ impl PinnedPath {
     }
 
     fn walk(path: &Path, creates: bool) -> io::Result<PinnedPath> {
-        let mut pending = names_in_reverse(&std::path::absolute(path)?);
+        let mut pending = names_in_reverse(&absolute(path)?);
         let (mut directory, mut walked) = (pin(CWD, "/".as_ref(), OFlags::DIRECTORY)?, PathBuf::new());
         let (mut untrusted, mut link_directories) = (Vec::<(PathBuf, Access)>::new(), Vec::new());
-        // In a user namespace, the files of the machine's root show with another id.
-        let trusted = [ROOT, directory.metadata()?.uid(), rustix::process::geteuid().as_raw()];
+        let trusted = trusted_users()?;
         while let Some(name) = pending.pop() {
             let is_last = pending.is_empty();
             let next = match (!is_last).then(|| pin(&directory, &name, OFlags::DIRECTORY)) {
@@ -140,9 +143,38 @@ impl PinnedPath {
         self.untrusted.first().map_or(Ok(()), |(directory, _)| Err(Refusal::Untrusted(directory.clone()).into()))
     }
 
+    /// Fails if other users can change the file, or put another one in its place.
+    pub fn require_trusted_file(&self) -> io::Result<()> {
+        let trusted = trusted_users()?;
+        // In /tmp, nobody else can replace a file that is root's.
+        let is_open =
+            |path: &Path, access: Access| access.without_group_of_root(path).lets_others_replace(&trusted, true);
+        if let Some((directory, _)) = self.untrusted.iter().find(|(path, access)| is_open(path, *access)) {
+            return Err(Refusal::Untrusted(directory.clone()).into());
+        }
+        let file = Access::of(&self.metadata()?);
+        let file = Access { mode: file.mode - Mode::SVTX, ..file };
+        if is_open(&self.in_directory(), file) { Err(Refusal::Writable.into()) } else { Ok(()) }
+    }
+
+    /// Holds a socket, so that a connection reaches no other.
+    pub fn hold_socket(&self) -> io::Result<Held> {
+        let pinned = pin(&self.directory, &self.name, OFlags::empty())?;
+        match (pinned.metadata()?, self.untrusted.first()) {
+            (found, _) if !found.file_type().is_socket() => Err(Refusal::NotSocket.into()),
+            (found, Some((directory, _))) if found.nlink() > 1 => Err(Refusal::HardLink(directory.clone()).into()),
+            _ => Ok(Held(pinned)),
+        }
+    }
+
     /// Returns a path whose parent cannot be exchanged, for calls that follow no link in the last name.
     pub fn in_directory(&self) -> PathBuf {
         descriptor_path(&self.directory).join(&self.name)
+    }
+
+    /// Holds the directory that has the name.
+    pub fn into_directory(self) -> Held {
+        Held(self.directory)
     }
 
     /// Holds the directory of this name open, and creates it with `mode` if it is missing.
@@ -263,6 +295,13 @@ impl Access {
         !trusted.contains(&self.owner) || self.mode.intersects(Mode::WGRP | Mode::WOTH) && !is_protected
     }
 
+    /// A umask of 002 lets the group root write, which admits nobody unless the bits stand for an ACL.
+    fn without_group_of_root(self, path: &Path) -> Access {
+        let has_acl = || rustix::fs::getxattr(path, "system.posix_acl_access", &mut [0_u8; 0][..]).is_ok();
+        let is_harmless = self.group == ROOT && self.mode.contains(Mode::WGRP) && !has_acl();
+        if is_harmless { Access { mode: self.mode - Mode::WGRP, ..self } } else { self }
+    }
+
     fn has_owner_of(&self, directory: &Access) -> bool {
         self.owner == directory.owner && self.owner != ROOT
     }
@@ -273,6 +312,23 @@ impl Access {
         let is_of_a_writer = self.owner != ROOT && directory.mode.contains(Mode::WGRP);
         self.mode.contains(Mode::ROTH) || has_its_group && (self.mode.contains(Mode::RGRP) || is_of_a_writer)
     }
+}
+
+fn trusted_users() -> io::Result<[u32; 3]> {
+    // In a user namespace, the files of the machine's root show with another id.
+    Ok([ROOT, std::fs::metadata("/")?.uid(), rustix::process::geteuid().as_raw()])
+}
+
+/// The working directory has no link in its path, so a leading `..` stands for its parent.
+fn absolute(path: &Path) -> io::Result<PathBuf> {
+    let Ok(mut rest) = path.strip_prefix("..") else { return std::path::absolute(path) };
+    let mut start = std::env::current_dir()?;
+    start.pop();
+    while let Ok(shorter) = rest.strip_prefix("..") {
+        start.pop();
+        rest = shorter;
+    }
+    Ok(start.join(rest))
 }
 
 /// Returns a descriptor that stands for what has this name, without opening it or following a link.

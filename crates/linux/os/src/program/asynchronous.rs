@@ -2,10 +2,12 @@
 
 use super::capture::{Buffer, Capture};
 use super::{Output, Program, ProgramError};
+use crate::trusted_program::check_in_background;
 use rustix::event::{PollFd, PollFlags, Timespec, poll};
 use rustix::process::{Pid, Signal, kill_process_group};
 use std::io;
 use std::process::{ExitStatus, Stdio};
+use std::time::Duration;
 use tokio::io::{AsyncRead, AsyncReadExt, AsyncWriteExt};
 use tokio::process::{Child, ChildStderr, Command};
 
@@ -16,6 +18,7 @@ impl Program {
     pub async fn output(self) -> Result<Output, ProgramError> {
         let name = self.name();
         let io_error = |error| ProgramError::from_io(&name, error);
+        self.check_files().await?;
         let mut group = ProcessGroup(Command::from(self.command).process_group(0).spawn().map_err(io_error)?);
         group.0.id().into_iter().for_each(self.on_spawn);
         let mut capture = Capture::new(self.stdout_limit);
@@ -40,10 +43,19 @@ impl Program {
     pub async fn run_detached(mut self) -> Result<(), ProgramError> {
         let name = self.name();
         let io_error = |error| ProgramError::from_io(&name, error);
+        self.check_files().await?;
         self.command.stdout(Stdio::null()).stderr(Stdio::null());
         let mut child = Command::from(self.command).process_group(0).spawn().map_err(io_error)?;
         child.id().into_iter().for_each(self.on_spawn);
         Capture::new(0).exited(child.wait().await.map_err(io_error)?).map(drop)
+    }
+
+    async fn check_files(&self) -> Result<(), ProgramError> {
+        let limit = self.timeout.unwrap_or(Duration::MAX);
+        match tokio::time::timeout(limit, check_in_background(self.trusted_files.clone())).await {
+            Ok(checked) => checked.map_err(ProgramError::Untrusted),
+            Err(_) => Err(Capture::new(0).timed_out(limit)),
+        }
     }
 }
 

@@ -30,6 +30,7 @@ impl Program {
     pub fn blocking_output_with(mut self, on_poll: &dyn Fn(u32)) -> Result<Output, ProgramError> {
         let name = self.name();
         let io_error = |error| ProgramError::from_io(&name, error);
+        crate::trusted_program::check(&self.trusted_files).map_err(ProgramError::Untrusted)?;
         if self.timeout.is_some() {
             self.command.process_group(0);
         }

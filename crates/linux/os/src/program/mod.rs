@@ -23,6 +23,7 @@ pub struct Program {
     timeout: Option<Duration>,
     stdout_limit: usize,
     on_spawn: fn(u32),
+    trusted_files: Vec<String>,
 }
 
 /// The result of a program that has ended. Invalid UTF-8 is replaced.
@@ -44,6 +45,8 @@ pub enum ProgramError {
     NotInstalled { program: String },
     #[error("{program} cannot be run: {source}")]
     Io { program: String, source: io::Error },
+    #[error(transparent)]
+    Untrusted(io::Error),
     #[error("it took longer than {} s", .limit.as_secs_f32())]
     TimedOut { limit: Duration, stdout: String, stderr: String },
     #[error("{}", describe_failure(.0))]
@@ -54,7 +57,8 @@ pub enum ProgramError {
 impl From<Command> for Program {
     fn from(mut command: Command) -> Program {
         command.stdin(Stdio::null()).stdout(Stdio::piped()).stderr(Stdio::piped());
-        Program { command, input: Vec::new(), timeout: None, stdout_limit: STDOUT_BYTES_MAX, on_spawn: |_| () }
+        let (input, trusted_files) = Default::default();
+        Program { command, input, timeout: None, stdout_limit: STDOUT_BYTES_MAX, on_spawn: |_| (), trusted_files }
     }
 }
 
@@ -97,6 +101,11 @@ impl Program {
     /// Sets a function that gets the pid as soon as the program has started.
     pub fn on_spawn(self, on_spawn: fn(u32)) -> Program {
         Program { on_spawn, ..self }
+    }
+
+    /// Makes a run as root fail if other users can change one of these files ([`crate::trusted_program`]).
+    pub fn trusting(self, trusted_files: Vec<String>) -> Program {
+        Program { trusted_files, ..self }
     }
 
     fn name(&self) -> String {

@@ -1,7 +1,6 @@
 //! Keeps the cluster from letting in more clients than the administrator's own configuration does.
 
 use super::Supervisor;
-use super::rebuild::REMOTE_CLIENTS;
 use crate::config_files::{LAST_WORKING_FILE, RULES_POINTER_FILE, lines, settings_text};
 use crate::data_directory::{read_if_present, write_durably};
 use crate::error::{Error, Result};
@@ -9,18 +8,13 @@ use crate::exposure::{first_wider_rule, listens_everywhere};
 use replication::request::Assignment;
 
 impl Supervisor {
-    /// Notes which file has the administrator's rules. With an error in the configuration, the last one stays.
+    /// Notes which file has the administrator's rules.
     pub(super) async fn locate_client_rules(&self) -> Result<()> {
         let (main, pointer) =
             (self.config.administrators_file(), self.config.local_directory().join(RULES_POINTER_FILE));
         let known = read_if_present(&pointer)?;
-        match self.programs.value_in(&self.data, &main, "hba_file").await {
-            Ok(path) if path.trim_end() == known => Ok(()),
-            Ok(path) => write_durably(&pointer, path.trim_end()),
-            // The start fails and says why, or falls back to the last working configuration.
-            Err(Error::Program { .. }) => Ok(()),
-            Err(error) => Err(error),
-        }
+        let path = self.programs.configured_value(&self.data, &main, "hba_file").await?;
+        if path == known { Ok(()) } else { write_durably(&pointer, &path) }
     }
 
     /// Refuses data that the cluster has not run yet, if listening on every address would widen one of its rules.
@@ -29,8 +23,7 @@ impl Supervisor {
             return Ok(());
         }
         self.locate_client_rules().await?;
-        // A database that a cluster has created, or a backup of one, has always listened everywhere.
-        let rules = self.config.client_rules(&[])?.replace(REMOTE_CLIENTS, "");
+        let rules = self.config.client_rules(&[])?;
         let Some(rule) = first_wider_rule(&rules, &assignment.context.client_subnets) else {
             return Ok(());
         };

@@ -16,8 +16,9 @@ use std::fs;
 use std::path::{Path, PathBuf};
 use std::time::{Duration, Instant};
 
-/// Only a new database gets this rule. An adopted one admits the clients that it did before.
-pub(super) const REMOTE_CLIENTS: &str = "hostssl all all samenet scram-sha-256\n";
+/// Only a new database gets these lines. An adopted one admits the clients that it did before.
+const REMOTE_CLIENTS: [(&str, &str); 2] =
+    [("pg_hba.conf", "hostssl all all samenet scram-sha-256\n"), ("postgresql.conf", "listen_addresses = '*'\n")];
 /// The log that a rewind discards is kept for this many of them.
 const SAVED_LOGS_MAX: usize = 3;
 
@@ -121,8 +122,10 @@ impl Supervisor {
         let result = self.programs.output("initdb", &arguments).await;
         remove(Path::new(&password_file))?;
         result?;
-        let rules = Path::new(&*staging).join("pg_hba.conf");
-        write_durably(&rules, &(read_if_present(&rules)? + REMOTE_CLIENTS))?;
+        for (name, line) in REMOTE_CLIENTS {
+            let file = Path::new(&*staging).join(name);
+            write_durably(&file, &(read_if_present(&file)? + line))?;
+        }
         mark_as_standby(Path::new(&*staging))?;
         self.replacement.commit()
     }

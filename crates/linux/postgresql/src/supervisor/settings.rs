@@ -120,7 +120,7 @@ impl Supervisor {
     }
 
     pub(super) async fn configured_value(&self, name: &str, local_file: &str) -> Result<String> {
-        self.programs.configured_value(&self.data, &self.config.local_file(local_file), name).await
+        self.programs.configured_value(&self.data, self.config.local_file(local_file), name).await
     }
 
     /// Returns `synchronous_commit` for a start. It is on the command line, where nothing can weaken it.

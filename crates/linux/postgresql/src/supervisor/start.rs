@@ -89,7 +89,11 @@ impl Supervisor {
             self.config.remove_overrides(&["recovery_target"])?;
         }
         self.check_port().await?;
-        self.locate_client_rules().await?;
+        match self.locate_client_rules().await {
+            // The last file stays. The start fails and says why, or falls back to the last working configuration.
+            Err(Error::Program { .. }) => {}
+            located => located?,
+        }
         let mut settings = self.config.fixed_settings(mode, self.version);
         settings.push(format!("synchronous_commit={}", self.choose_commit_level().await?));
         settings.extend(self.raised_limits.arguments());

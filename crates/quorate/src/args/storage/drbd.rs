@@ -10,6 +10,9 @@ pub(crate) enum DrbdCommand {
     Force {
         /// Name of the resource in /etc/drbd.d
         resource: String,
+        /// Confirm that those writes are lost
+        #[arg(long)]
+        accept_data_loss: bool,
     },
     /// Check that this node's settings of a disk let the cluster protect its writes; prints nothing if they do
     Check {

@@ -45,7 +45,7 @@ pub(crate) enum VolumeCommand {
     },
     /// Unmount a volume on all nodes except the one that serves it, or mount it again
     ///
-    /// Programs with open files on the volume get errors, so stop them first.
+    /// It is refused while a program has a file open on the volume.
     Maintenance {
         /// Volume name, such as Volume1
         volume: String,

@@ -53,14 +53,15 @@ pub(crate) enum ClusterCommand {
     /// The file holds a point-in-time copy of the configuration, with a checksum. Encrypted values stay encrypted, and
     /// the nodes' keys are not included.
     Backup {
-        /// File to write; an existing file is overwritten
+        /// File to write; what it had before is kept as FILE~
         file: std::path::PathBuf,
     },
     /// Restore the cluster database from a backup
     ///
     /// Restores the names, owners, members, dependencies and properties of the cluster's objects, and all database keys
-    /// that do not belong to an object. Nothing is started, stopped or deleted. The nodes and the cluster's name,
-    /// encryption keys and functional level are left unchanged.
+    /// that do not belong to an object. No object is started, stopped or deleted. The nodes and the cluster's name,
+    /// encryption keys and functional level are left unchanged. The node first saves the present state as
+    /// backups/before-restore-* in its state directory.
     Restore {
         /// A file written by `quorate cluster backup`
         file: std::path::PathBuf,
@@ -68,6 +69,9 @@ pub(crate) enum ClusterCommand {
         /// new IDs, and new ones are kept
         #[arg(long)]
         force: bool,
+        /// Also give the secrets that were replaced since the backup their old values
+        #[arg(long)]
+        with_secrets: bool,
     },
     /// Rebuild a cluster whose machines are all lost, from a backup and the key of one node
     ///

@@ -13,7 +13,6 @@ use flate2::Compression;
 use flate2::write::GzEncoder;
 use jiff::Timestamp;
 use model::{Win32Code, secret};
-use os::Durability::Durable;
 use resource_schema::Secrets;
 use resource_schema::control_codes::GET_SERVICE_LOG;
 use resource_schema::types::generic_application;
@@ -62,9 +61,8 @@ pub(crate) async fn run(session: &Session<'_>, file: Option<PathBuf>, is_private
     }
     let name = format!("quorate-report-{}", Timestamp::now().strftime("%Y%m%d-%H%M%S"));
     let file = file.unwrap_or_else(|| format!("{name}.tar.gz").into());
-    let written = report
-        .archive(&name, &passwords(&client).await?)
-        .and_then(|archive| os::file::replace(&file, &archive, 0o600, Durable));
+    let written =
+        report.archive(&name, &passwords(&client).await?).and_then(|archive| os::file::save(&file, &archive, 0o600));
     written.map_err(|error| Failure::io("Cannot write the report", &error))?;
     Ok(Outcome::done(Reply::Done, format!("Wrote {}", file.display())))
 }

@@ -42,7 +42,11 @@ async fn dispatch_handler(args: &Arguments, global: &Global, output: &Output) ->
 }
 
 pub(crate) async fn run(session: &Session<'_>, command: Arguments) -> Result<Outcome, Failure> {
-    let Arguments::Force { resource } = command else { unreachable!("{command:?} is a handler") };
+    let Arguments::Force { resource, accept_data_loss } = command else { unreachable!("{command:?} is a handler") };
+    if !accept_data_loss {
+        let message = format!("This would discard the writes of {resource} that only another node has");
+        return Err(Failure::usage(message).next(shell::quorate(&["drbd", "force", &resource, "--accept-data-loss"])));
+    }
     let drbd::ForcedReplica { node, group } = drbd::force(&session.client, &resource).await?;
     let online = shell::quorate(&["group", "online", &group, "--node", &node]);
     Ok(Outcome::done(

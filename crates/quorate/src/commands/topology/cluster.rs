@@ -14,7 +14,6 @@ use client::PropertyScope;
 use client::lifecycle::{Course, Phase, Severity, Step, StepKind};
 use client::{Object, Reply};
 use model::Value;
-use os::Durability::Durable;
 use std::path::Path;
 
 pub(crate) async fn run(session: &Session<'_>, command: Arguments) -> Result<Outcome, Failure> {
@@ -33,17 +32,20 @@ pub(crate) async fn run(session: &Session<'_>, command: Arguments) -> Result<Out
         }
         Arguments::Backup { file } => {
             let bytes = session.client.backup().await?;
-            os::file::replace(&file, &bytes, 0o600, Durable)
-                .map_err(|error| Failure::io("Cannot write the backup", &error))?;
+            os::file::save(&file, &bytes, 0o600).map_err(|error| Failure::io("Cannot write the backup", &error))?;
             Ok(Outcome::done(
                 Reply::Done,
                 format!("Saved the cluster database to {} ({} bytes)", file.display(), bytes.len()),
             ))
         }
-        Arguments::Restore { file, force } => {
+        Arguments::Restore { file, force, with_secrets } => {
             let bytes = std::fs::read(&file).map_err(|error| Failure::io("Cannot read the backup", &error))?;
             let was_fenced = super::watchdog::is_on(session).await?;
-            let restored = session.client.restore(&bytes, force).await.map_err(|mut refusal| {
+            let restored = match with_secrets {
+                true => session.client.restore_with_secrets(&bytes, force).await,
+                false => session.client.restore(&bytes, force).await,
+            };
+            let restored = restored.map_err(|mut refusal| {
                 refusal.next = refusal.next.replace("FILE", &shell::shell_word(&file.display().to_string()));
                 refusal
             });
@@ -184,7 +186,7 @@ async fn destroy(session: &Session<'_>, force: bool) -> Result<Outcome, Failure>
         let groups = describe_groups(session).await?;
         let message = format!(
             "This would destroy the cluster {name}: {groups} would be taken offline and deleted, and every node \
-             would be reset and lose the cluster database"
+             would be reset and lose the cluster database and its node.key, without which no backup can be rebuilt"
         );
         return Err(Failure::usage(message).next("quorate cluster destroy --force"));
     }

@@ -189,8 +189,8 @@ async fn hand_over(session: &Session<'_>) -> Result<Outcome, Failure> {
 pub(crate) fn reset(output: &Output, force: bool, settings: &Path, state_dir: &Path) -> Result<(), Failure> {
     if !force {
         let message = format!(
-            "This would delete {} and everything in the node's state directory from this machine; first evict the \
-             node from the cluster and stop its service",
+            "This would delete {}, the node's log, and its node.key, without which this node's backups cannot be rebuilt; \
+             first evict the node from the cluster and stop its service",
             settings.display()
         );
         return Err(Failure::usage(message).next("quorate node reset --force"));

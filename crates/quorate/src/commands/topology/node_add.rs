@@ -149,7 +149,7 @@ pub(crate) async fn add_with_settings_file(
     };
     let file = (paths.file != Path::new("-")).then_some(paths.file);
     if let Some(file) = &file {
-        std::fs::write(file, settings.to_toml())
+        os::file::save(file, settings.to_toml().as_bytes(), 0o644)
             .map_err(|error| Failure::io(format!("Cannot write {}", file.display()), &error))?;
     }
     let view = AddedView { id: settings.node_id, name: new.name, settings, settings_file: file };

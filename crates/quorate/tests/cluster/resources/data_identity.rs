@@ -21,3 +21,13 @@ fn other_data_needs_a_consent_that_is_used_up() {
     sh.fails("quorate group online G", "GiveUpData=3");
     sh.ok("quorate resource set G-app GiveUpData=4294967295; quorate group online G");
 }
+
+#[test]
+fn data_that_appears_after_the_start_is_recorded() {
+    let dir = tempfile::tempdir().unwrap();
+    let services = bootstrap(dir.path(), 1);
+    let sh = Shell(&services);
+    sh.ok("app G 'exec sleep 1000' DataDirectory=$PWD/data RestartAction=0; quorate group online G");
+    sh.ok("mkdir data; quorate group offline G; rmdir data");
+    sh.fails("quorate group online G", "is missing");
+}

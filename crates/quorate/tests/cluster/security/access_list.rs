@@ -154,3 +154,18 @@ fn unknown_account_is_refused() {
     assert!(stderr(&refused).contains("1332 ERROR_NONE_MAPPED"), "{}", stderr(&refused));
     assert_eq!(fixture.dev.json(&["access", "list"]), Json::Array(Vec::new()));
 }
+
+#[test]
+fn grant_does_not_hold_where_its_id_has_another_name() {
+    let Some(()) = lab::root_or_skip("act as other users") else { return };
+    let (fixture, daemon) = (Fixture::new(), 1);
+    fixture.dev.json(&["access", "grant", &sid(1, daemon), "read"]);
+    fixture.wait_for_mode(0o666);
+    assert!(fixture.run(daemon, ADA, &["node", "list"]).status.success());
+    // What a grant on a node with other users would have noted.
+    fixture.dev.json(&["db", "get", "ClusterAccountNames", &sid(1, daemon)]);
+    fixture.dev.json(&["db", "set", "ClusterAccountNames", &sid(1, daemon), "backup-operator"]);
+    fixture.assert_denied(daemon, ADA, &["node", "list"], "may not read");
+    fixture.dev.json(&["access", "grant", &sid(1, daemon), "read"]);
+    assert!(fixture.run(daemon, ADA, &["node", "list"]).status.success());
+}

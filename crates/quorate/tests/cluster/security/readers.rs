@@ -93,12 +93,20 @@ fn only_full_access_shows_passwords_files_and_output() {
     assert_eq!(Vec::from_iter(refused), ["resource log G-app"]);
     assert_eq!(marks(&sh.ok("quorate report report.tgz; tar -xOf report.tgz")), BTreeSet::new());
 
+    // Every user of the node can read these.
+    let metrics = sh.ok("curl --silent --fail --noproxy '*' $(grep -rhIo 'http://[^ ]*/metrics' . | head -1)");
+    assert!(metrics.contains("G-app") && marks(&metrics).is_empty(), "{metrics}");
+    let logs =
+        sh.ok("cat /proc/[0-9]*/cmdline 2>/dev/null || true; quorate report --private all.tgz; tar -xOf all.tgz");
+    assert!(["secret", "sealed"].iter().all(|mark| !marks(&logs).contains(*mark)));
+
     let as_reader = "export QUORATE_CLUSTER=$PWD/read";
     for listing in ["node list", "network list", "access list", "quorum show", "resource-type list", "web show"] {
         let cut = "grep -v '_ms\"\\|index'";
         let line = format!("quorate {listing} -o json | {cut}");
         assert_eq!(sh.ok(&format!("{as_reader}; {line}")), sh.ok(&line));
     }
+    sh.prints(&format!("{as_reader}; quorate db tree 'Cryptography\\Passes'"), "(secret)");
     sh.prints(&format!("{as_reader}; quorate node-check list"), "page");
     sh.fails(&format!("quorate export >all.yaml; {as_reader}; quorate diff all.yaml"), "needs full access");
 }

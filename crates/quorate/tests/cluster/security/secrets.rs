@@ -74,3 +74,23 @@ fn password_is_hidden_by_its_name() {
     assert!(outputs.contains("Password"));
     assert_eq!(outputs.lines().find(|line| line.contains("hunter")), None);
 }
+
+#[test]
+fn restore_revives_no_secret_and_keeps_what_it_overwrites() {
+    let dir = tempfile::tempdir().unwrap();
+    let services = bootstrap(dir.path(), 1);
+    let sh = Shell(&services);
+    let value = || {
+        sh.ok("quorate group offline G; rm -f received; quorate group online G");
+        sh.eventually("test -s received");
+        sh.ok("cat received")
+    };
+    sh.ok("echo leaked | quorate secret set db; app G 'echo $PW >received; exec sleep 1000' Environment='PW=${secret:db}'");
+    sh.ok("quorate cluster backup saved; echo new | quorate secret set db; quorate db set Shop Orders 7");
+    sh.ok("quorate cluster restore saved --plan; ! ls node1/state/backups/before-restore-*");
+    sh.ok("quorate cluster restore saved; ! quorate db get Shop Orders");
+    assert_eq!(value(), "new\n");
+    sh.prints("quorate cluster restore node1/state/backups/before-restore-*; quorate db get Shop Orders", "7");
+    sh.ok("quorate cluster restore saved --with-secrets");
+    assert_eq!(value(), "leaked\n");
+}

@@ -11,7 +11,7 @@ fn switchover_that_empties_unlogged_tables_needs_a_consent() {
         "n1",
         "sql 'create unlogged table t (id int primary key)'; quorate group move DB n2; sql 'insert into t values (7)'",
     );
-    for command in ["group move DB n1", "node drain n2", "resource restart DB-replica"] {
+    for command in ["group move DB n1", "node drain n2", "resource restart DB-replica", "group offline DB-replica"] {
         it.sh("n1", &format!("quorate {command} 2>&1 | grep EmptyUnloggedTables=1"));
     }
     assert_eq!(it.sh("n1", "sql 'table t'"), "7");
@@ -25,9 +25,9 @@ fn adoption_keeps_the_file_of_rules_and_widens_none() {
     let Some(it) = Fixture::start(3) else { return };
     it.sh("n1", &format!("runuser -u postgres -- {}/initdb --no-sync {DATA}", it.bin_directory()));
     it.sh("n1", &format!("echo \"hba_file = '{DATA}/own.conf'\" >>{DATA}/postgresql.conf"));
-    it.sh("n1", &format!("echo 'host all all all scram-sha-256' >{DATA}/own.conf"));
+    it.sh("n1", &format!("echo 'hostssl all all samenet scram-sha-256' >{DATA}/own.conf"));
     assert!(it.db.create("").is_err());
-    it.sh("n1", "quorate events | grep 'host all all all scram-sha-256. would admit'");
+    it.sh("n1", "quorate events | grep 'hostssl all all samenet scram-sha-256. would admit'");
     it.sh("n1", "quorate resource set DB-replica 'Settings=listen_addresses=*'");
     it.eventually("n1", "quorate group online DB-replica && quorate group online DB");
     it.healthy();

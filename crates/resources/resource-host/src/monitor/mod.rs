@@ -298,14 +298,15 @@ impl Monitor {
         if let Err(interruption) = self.call(resource_type, EntryPoint::Online).await {
             return interruption.into_start_outcome();
         }
-        if let Err(failure) = data_identity::record(&self.context).await {
-            return Outcome::Failed(failure);
-        }
+        let is_recorded = match data_identity::record(&self.context).await {
+            Ok(is_recorded) => is_recorded,
+            Err(failure) => return Outcome::Failed(failure),
+        };
         self.reporter.report(Status::Online);
         self.stop_retry.note_online();
         let (checkpoints, reporter) = (Rc::clone(&self.checkpoints), Rc::clone(&self.reporter));
         let interruption = tokio::select! {
-            interruption = self.monitor_online(resource_type) => interruption,
+            interruption = self.monitor_online(resource_type, is_recorded) => interruption,
             never = checkpoints.watch(&reporter) => match never {},
         };
         match interruption {
@@ -317,14 +318,17 @@ impl Monitor {
         }
     }
 
-    async fn monitor_online(&mut self, resource_type: &mut dyn ResourceType) -> CallError {
+    async fn monitor_online(&mut self, resource_type: &mut dyn ResourceType, mut is_recorded: bool) -> CallError {
         let looks_alive = duration(self.context.start.looks_alive_ms);
         let is_alive = duration(self.context.start.is_alive_ms);
         let mut looks_alive_at = next_check(looks_alive);
         let mut is_alive_at = next_check(is_alive);
         let mut reported_unhealthy = false;
         loop {
-            match self.next_wakeup(resource_type, looks_alive_at, is_alive_at).await {
+            let wakeup = self.next_wakeup(resource_type, looks_alive_at, is_alive_at).await;
+            // A program may create its data some time after its start.
+            is_recorded = is_recorded || data_identity::record(&self.context).await.unwrap_or(false);
+            match wakeup {
                 Wakeup::Command(command) => return CallError::Command(command),
                 Wakeup::Failed(failure) => return CallError::Failed(failure),
                 Wakeup::PropertiesChanged(properties) => {

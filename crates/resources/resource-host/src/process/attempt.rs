@@ -292,6 +292,13 @@ fn exec_failure(command: &ProcessCommand, step: ExecStep, error: &io::Error) -> 
         ExecStep::WindowsLineEnds => {
             Failure::new(code, format!("`{program}` cannot be run: it has Windows line ends, which dos2unix removes"))
         }
+        ExecStep::TrustProgram => Failure::new(
+            Win32Code::ERROR_ACCESS_DENIED,
+            format!(
+                "root does not run `{program}`, because other users can change it or its script; give that file and its \
+                 directories to root, or name an application's User"
+            ),
+        ),
         ExecStep::EnterCgroup => Failure::new(code, format!("`{program}` cannot enter its cgroup: {error}")),
         ExecStep::EnterDirectory => {
             let message = format!("CurrentDirectory {}: {error}", command.directory.display());

@@ -8,7 +8,7 @@ use crate::process::identity;
 use crate::process::inherited_env;
 use crate::process::job::{self, Job};
 use nix::sys::signal::SigSet;
-use os::PinnedPath;
+use os::{PinnedPath, trusted_program};
 use rustix::fs::{Mode, OFlags};
 use rustix::io::Errno;
 use rustix::process::{Pid, Resource, Rlimit, Signal, getppid, getrlimit, set_parent_process_death_signal, setrlimit};
@@ -39,6 +39,8 @@ pub(crate) enum ExecStep {
     FindInterpreter = 8,
     /// The same, because the first line ends with a carriage return.
     WindowsLineEnds = 9,
+    /// It would run as root by default, and other users can change it.
+    TrustProgram = 10,
 }
 
 impl ExecStep {
@@ -52,6 +54,7 @@ impl ExecStep {
             7 => ExecStep::EnterDirectory,
             8 => ExecStep::FindInterpreter,
             9 => ExecStep::WindowsLineEnds,
+            10 => ExecStep::TrustProgram,
             _ => ExecStep::Prepare,
         }
     }
@@ -94,6 +97,10 @@ fn exec_job(job: &[u8], output: &[OwnedFd; 2], parent: Pid) -> Result<Infallible
     }
     // The kernel clears the parent-death signal when the user changes.
     die_with_parent(parent).map_err(at(ExecStep::Prepare))?;
+    if job.identity.user.is_empty() {
+        let words = Vec::from_iter([&job.program].into_iter().chain(&job.arguments).map_while(|word| word.to_str()));
+        trusted_program::check(&trusted_program::files(&words)).map_err(at(ExecStep::TrustProgram))?;
+    }
     let mut command = Command::new(&job.program);
     command.args(&job.arguments);
     if !job.identity.user.is_empty() {

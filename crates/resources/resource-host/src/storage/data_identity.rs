@@ -21,14 +21,16 @@ pub(crate) async fn verify(context: &Context) -> Result<(), Failure> {
     Err(Failure::new(Win32Code::ERROR_CLUSTER_RESOURCE_CONFIGURATION_ERROR, message))
 }
 
-/// Data on which a start has failed is not recorded: it may have been the wrong data.
-pub(crate) async fn record(context: &Context) -> Result<(), Failure> {
-    let Some(path) = path_of(&context.start) else { return Ok(()) };
+/// Records the data, and returns false if it does not exist yet. Data on which a start has failed is not recorded: it
+/// may have been the wrong data.
+pub(crate) async fn record(context: &Context) -> Result<bool, Failure> {
+    let Some(path) = path_of(&context.start) else { return Ok(true) };
     let (start, node, state_dir) = (context.start.clone(), context.node.name.clone(), context.node.state_dir.clone());
-    if let Some(record) = access(context, path, move || next_record(&start, node, &state_dir)).await? {
-        context.record_properties(vec![(DATA_IN_USE.name, record.to_value())]);
-    }
-    Ok(())
+    let Some(record) = access(context, path, move || next_record(&start, node, &state_dir)).await? else {
+        return Ok(false);
+    };
+    context.record_properties(vec![(DATA_IN_USE.name, record.to_value())]);
+    Ok(true)
 }
 
 async fn access<T: Send + 'static>(

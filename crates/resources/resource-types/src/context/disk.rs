@@ -115,8 +115,12 @@ pub trait Disks {
         owner: String,
     ) -> Call<'a, Result<(), Failure>>;
 
-    /// Checks a path that a program of root is going to open by its name.
-    fn check_path<'a>(&'a self, context: &'a Context, path: String, check: PathCheck) -> Call<'a, Result<(), Failure>>;
+    /// Checks paths that a program of root is going to open by their names.
+    fn check_paths<'a>(
+        &'a self,
+        context: &'a Context,
+        paths: Vec<(String, PathCheck)>,
+    ) -> Call<'a, Result<(), Failure>>;
 
     /// Lets the owners of these files on shared volumes keep their access when the files are given to somebody else.
     fn keep_access<'a>(&'a self, context: &'a Context, files: Vec<String>) -> Call<'a, Result<(), Failure>>;

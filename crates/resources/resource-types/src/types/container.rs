@@ -140,9 +140,10 @@ impl Container {
         let mut args = vec!["run", "--rm", "--restart=no", "--name", &self.name, &parent];
         args.extend(variables.flat_map(|name| ["--env", name]));
         // The values go through the engine's environment, because every user can read a command line. The engine
-        // would obey some variables itself, and those are no secrets.
+        // would obey some variables itself, and those are no secrets, unless a proxy has a password.
         let is_for_engine = |item: &String| {
             context.start.secrets.redact(item) == *item
+                && model::secret::mask_embedded(item) == *item
                 && ENGINE_VARIABLES.iter().any(|prefix| item.starts_with(prefix))
         };
         let (plain, secret): (Vec<_>, Vec<_>) = context

@@ -74,7 +74,7 @@ impl FileShare {
         let share = Share::read(context)?;
         // Samba opens files as the client's user. An NFS client can claim to be any user.
         let check = if matches!(share, Share::Smb(_)) { PathCheck::Links } else { PathCheck::Parents };
-        context.disks().check_path(context, shared_path(&context.start)?.into(), check).await?;
+        context.disks().check_paths(context, vec![(shared_path(&context.start)?.into(), check)]).await?;
         match share {
             Share::Smb(share) => {
                 let server = share.serve(context).await?;

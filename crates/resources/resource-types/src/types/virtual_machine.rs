@@ -20,9 +20,8 @@ use crate::exec::path_lookup::find_program;
 use crate::exec::short_command;
 use crate::{Call, Context, Failure, QmpError, ResourceType, StatusUpdate};
 use disk_fencing::{disk_to_reserve, io_options};
-use disk_image::read_format;
+use disk_image::{check_paths, read_format};
 use model::Win32Code;
-use os::PathCheck;
 use resource_schema::Start;
 use resource_schema::types::virtual_machine::{IMAGE, TERMINATE_DELAY};
 use run_state::{Action, RunState, member};
@@ -86,9 +85,7 @@ impl VirtualMachine {
         self.program = find_program(&name).or_else(red_hat).ok_or(ConfigError::NotInstalled(name))?;
         self.directory = context.create_resource_directory()?;
         let format = read_format(context, context.start.text(IMAGE).trim()).await?;
-        // QEMU opens the image as root.
-        let check = context.disks().check_path(context, context.start.text(IMAGE).trim().into(), PathCheck::Parents);
-        check.await.map_err(|failure| ConfigError::invalid(failure.message))?;
+        check_paths(context, context.start.text(IMAGE).trim(), format).await?;
         self.disk = disk_to_reserve(context).await?;
         self.sandbox = Sandbox::prepare(context, &self.program, &self.directory, &options(&context.start)?).await?;
         let drive = format!("format={format},{}{}", io_options(context).await?, self.sandbox.drive_options());

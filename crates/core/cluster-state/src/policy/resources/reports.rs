@@ -34,6 +34,9 @@ impl Apply<'_> {
     fn apply_report(&mut self, node: NodeId, report: &ResourceReport) {
         let id = report.resource;
         self.change_resource(id, |resource| resource.report_sequence = report.sequence);
+        if report.status == ReportStatus::Online {
+            self.use_up_takeover(id);
+        }
         match report.status {
             ReportStatus::Progress { checkpoint } => self.progressed(id, checkpoint),
             ReportStatus::Online if self.state.is_shared_volume(id) => self.change_volumes(|it| it.came_online(report)),

@@ -4,7 +4,7 @@ use api::keys::{self, PARAMETERS};
 use api::record::SECRETS;
 use api::{alert, copies, hooks, https, name_server, node_check, rolling_update, token};
 use model::fold::equals;
-use model::hive::{Hive, Key, ValueFilter};
+use model::hive::{Hive, Key, ValueFilter, join};
 use model::message::HIDDEN;
 use model::secret::{self, MASK};
 use model::{ObjectKind, Value, health, property};
@@ -65,11 +65,10 @@ const TREES: &[(&str, Shown)] = &[
     (PARAMETERS, Shown::Only(NAME_SERVER)),
     (keys::DELETED_NAMES, Shown::All),
     (keys::EVICTED_NODES, Shown::All),
-    // Public keys, and what only a node's key opens.
-    (keys::VAULT, Shown::All),
     (keys::WITNESSES, Shown::AllBut(&["PrimaryKey", "PrimaryToken"])),
     (token::KEYS, Shown::All),
     (token::EXPIRY, Shown::All),
+    (keys::ACCOUNT_NAMES, Shown::All),
     (SECRETS, Shown::NONE),
     (https::KEY, Shown::Only(&["Names", "Certificate", "CaCertificate"])),
     (https::IDEMPOTENCY_KEYS, Shown::NONE),
@@ -95,6 +94,8 @@ pub(super) enum Shown {
 #[derive(Clone, Copy, PartialEq, Debug)]
 pub(super) enum Place {
     Class(ObjectKind),
+    /// Of the keys below it, only those with the nodes' public keys are shown.
+    Vault,
     /// With what is shown of the object's private properties.
     Object(ObjectKind, Shown),
     Tree(Shown),
@@ -149,6 +150,9 @@ impl Place {
 
     fn subkey(self, name: &str, key: Option<&Key>) -> Place {
         let shown = match self {
+            Place::Object(ObjectKind::Cluster, _) if equals(name, keys::VAULT) => return Place::Vault,
+            Place::Vault if [keys::VAULT_NODES, keys::VAULT_SIGNING].contains(&&*join(keys::VAULT, name)) => Shown::All,
+            Place::Vault => Shown::NONE,
             Place::Object(ObjectKind::Cluster, _) => match KINDS.iter().find(|(class, _)| equals(class, name)) {
                 Some((_, kind)) => return Place::Class(*kind),
                 None => TREES.iter().find(|(tree, _)| equals(tree, name)).map_or(Shown::APPLICATION_DATA, |it| it.1),
@@ -170,7 +174,7 @@ impl Place {
 
     pub(super) fn shows(self, name: &str) -> bool {
         match self {
-            Place::Class(_) => false,
+            Place::Class(_) | Place::Vault => false,
             Place::Object(kind, _) => Shown::Common(kind).includes(name),
             Place::Tree(shown) => shown.includes(name),
         }

@@ -76,7 +76,7 @@ const LEFT_OUT: &[(Verdict, &str, &str)] = &[
         "the owner accepts packets for its addresses, and VRRP's restrictions do not apply",
         "strict strict_mode",
     ),
-    (Approximated, "the cluster does not check who may write to a script", "enable_script_security"),
+    (Approximated, "root never runs a script that other users can change", "enable_script_security"),
     (
         Approximated,
         "scripts get their groups and umask as all commands of the cluster do",

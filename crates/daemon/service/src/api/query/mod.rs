@@ -290,7 +290,6 @@ fn check(state: &State, request: wire::CheckQuery) -> Result<wire::Accepted, Ref
     let mut command = super::decode_command(request.command)?;
     super::agent_parameters::check_agent_parameters(state, &mut command)?;
     super::value_checks::check(state, &command)?;
-    super::checkpoint_checks::check(state, &command)?;
     let reply = state.would_reply(&command).ok_or_else(unsupported_query)??;
     Ok(proto::answer::accepted_to_wire(&reply))
 }

@@ -110,8 +110,12 @@ impl Disks for AttemptDisks {
         Box::pin(async { command::run(context, operation).await.map_err(|error| to_failure(context, error)) })
     }
 
-    fn check_path<'a>(&'a self, context: &'a Context, path: String, check: PathCheck) -> Call<'a, Result<(), Failure>> {
-        let operation = DiskOperation::CheckPath { path, check };
+    fn check_paths<'a>(
+        &'a self,
+        context: &'a Context,
+        paths: Vec<(String, PathCheck)>,
+    ) -> Call<'a, Result<(), Failure>> {
+        let operation = DiskOperation::CheckPaths { paths };
         Box::pin(async { command::run(context, operation).await.map_err(|error| to_failure(context, error)) })
     }
 

@@ -51,9 +51,14 @@ impl Export {
         if let Some(bad) = clients.iter().find(is_bad) {
             return Err(ConfigError::invalid(format!("Clients contains `{bad}`, which is not a valid client")));
         }
-        let access = if start.dword(READ_ONLY, 0) == 1 { "ro" } else { "rw" };
+        let is_read_only = start.dword(READ_ONLY, 0) == 1;
+        let given = Vec::from_iter(start.list(OPTIONS).iter().flat_map(|item| item.split(',')).map(str::trim));
+        if is_read_only && given.contains(&"rw") {
+            return Err(ConfigError::invalid("Options has `rw`, although ReadOnly is 1"));
+        }
+        let access = if is_read_only { "ro" } else { "rw" };
         let mut options = format!("{access},sync,no_subtree_check,fsid={}", start.resource);
-        start.list(OPTIONS).iter().for_each(|option| options.extend([",", option.trim()]));
+        given.into_iter().for_each(|option| options.extend([",", option]));
         Ok(Export { path, clients, options })
     }
 

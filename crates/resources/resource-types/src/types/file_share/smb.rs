@@ -172,10 +172,9 @@ impl SmbShare {
     /// `smbd` runs as root, and trusts what it finds in them.
     async fn create_directories(&self, context: &Context) -> Result<(), Failure> {
         let databases = DIRECTORIES.map(|(_, name, mode)| (self.state.join(name), mode));
-        for (directory, mode) in [(self.directory.clone(), 0o755)].into_iter().chain(databases) {
-            context.disks().check_path(context, directory.display().to_string(), PathCheck::OwnDirectory(mode)).await?;
-        }
-        Ok(())
+        let directories = [(self.directory.clone(), 0o755)].into_iter().chain(databases);
+        let checks = directories.map(|(path, mode)| (path.display().to_string(), PathCheck::OwnDirectory(mode)));
+        context.disks().check_paths(context, checks.collect()).await
     }
 
     /// Returns the `[global]` section, which applies to all shares of the group.
@@ -188,6 +187,7 @@ impl SmbShare {
             format!("smb ports = {PORT}"),
             "disable netbios = yes".into(),
             format!("passdb backend = tdbsam:{PASSWORD_DATABASE}"),
+            "smb encrypt = desired".into(),
             "map to guest = Bad User".into(),
             "load printers = no".into(),
             "printcap name = /dev/null".into(),

@@ -6,6 +6,7 @@ use crate::context::process::Stream;
 use libvirt::storage::{Located, Place, locate};
 use libvirt::{Definition, DomainState, Error, Purpose, replaced_images, snapshots, tpm};
 use model::shell_word;
+use os::PathCheck;
 use resource_schema::GROUP_DISKS;
 use resource_schema::types::libvirt_domain::{SNAPSHOTS, TPM_STATE};
 use std::time::Duration;
@@ -31,6 +32,10 @@ pub(super) async fn prepare_storage(context: &Context, definition: &Definition) 
     tpm::link(definition, context.start.text(TPM_STATE).trim())?;
     let timeout = context.start.call_timeout();
     let located = check_storage(context, definition, timeout).await?;
+    // libvirt opens and gives away all of them as root, by their names. The cluster has made the link of a TPM.
+    let named = located.iter().filter(|data| data.used.purpose != Purpose::TpmState).map(|data| data.used.path.clone());
+    let paths = named.chain(tpm::linked_directory(definition)).map(|path| (path, PathCheck::Parents)).collect();
+    context.disks().check_paths(context, paths).await.map_err(|failure| Error::Unusable(failure.message))?;
     let is_image = |data: &&Located| !matches!(data.used.purpose, Purpose::TpmState | Purpose::Directory);
     let files = located.iter().filter(is_image).filter(|data| data.exists && !matches!(data.place, Place::Device(_)));
     let shared = Vec::from_iter(

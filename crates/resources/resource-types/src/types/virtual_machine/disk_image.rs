@@ -6,6 +6,7 @@
 use crate::config_error::ConfigError;
 use crate::context::Context;
 use crate::exec::user_path::{PathError, UserPath};
+use os::PathCheck;
 use std::path::Path;
 
 /// The number of qcow2 header bytes that are read, followed by the magic and the field offsets (QEMU's
@@ -14,11 +15,16 @@ const HEADER_BYTES: usize = 80;
 const MAGIC: &[u8] = b"QFI\xFB";
 const VERSION: usize = 7;
 const BACKING_FILE: usize = 8;
+const BACKING_FILE_SIZE: usize = 16;
 const L1_TABLE: usize = 40;
 const REFCOUNT_TABLE: usize = 48;
 /// Present since version 3.
 const INCOMPATIBLE_FEATURES: usize = 72;
 const EXTERNAL_DATA_FILE: u64 = 1 << 2;
+/// The format's limit for the name of a backing file.
+const NAME_BYTES_MAX: usize = 1023;
+/// Ends a chain of backing files that refers to itself.
+const CHAIN_MAX: usize = 256;
 
 /// The format of a disk image.
 #[derive(PartialEq, Eq, Debug)]
@@ -42,6 +48,37 @@ pub(crate) async fn read_format(context: &Context, image: &str) -> Result<&'stat
         Err(error @ PathError::TimedOut { .. }) => Err(ConfigError::UnreadableImage(error)),
         _ => Err(ConfigError::invalid(format!("Image {image} is damaged: it ends before its tables"))),
     }
+}
+
+/// QEMU opens the image as root, and every file that a qcow2 header names. So only root may be able to change a header.
+pub(crate) async fn check_paths(context: &Context, image: &str, format: &str) -> Result<(), ConfigError> {
+    let mut paths = vec![(image.to_owned(), PathCheck::Parents)];
+    while let Some((file, check)) = paths.last_mut().filter(|_| format == "qcow2") {
+        let image = UserPath::new(context, &file, context.start.call_timeout());
+        let header = image.read_bytes(0, HEADER_BYTES).await.map_err(ConfigError::UnreadableImage)?;
+        // QEMU probes the format of a backing file, unless the header names it.
+        *check = if file.starts_with("/dev/") { PathCheck::Parents } else { PathCheck::File };
+        let Some((offset, size)) = backing_name(&header) else { break };
+        let name = image.read_bytes(offset, size).await.map_err(ConfigError::UnreadableImage)?;
+        let name = String::from_utf8_lossy(&name);
+        // With a protocol, as in nbd:, it is not a file.
+        if name.split('/').next().is_some_and(|first| first.contains(':')) {
+            break;
+        }
+        let next = Path::new(file).with_file_name(&*name).display().to_string();
+        paths.push((next, PathCheck::Parents));
+        if paths.len() > CHAIN_MAX {
+            return Err(ConfigError::invalid(format!("Image {} has too many backing files", paths[0].0)));
+        }
+    }
+    context.disks().check_paths(context, paths).await.map_err(|failure| ConfigError::invalid(failure.message))
+}
+
+/// Returns where the name of the backing file is, and its length.
+fn backing_name(header: &[u8]) -> Option<(u64, usize)> {
+    let offset = u64::from_be_bytes(*header.get(BACKING_FILE..)?.first_chunk()?);
+    let size = u32::from_be_bytes(*header.get(BACKING_FILE_SIZE..)?.first_chunk()?) as usize;
+    (header.starts_with(MAGIC) && offset != 0 && size != 0).then_some((offset, size.min(NAME_BYTES_MAX)))
 }
 
 /// Determines the format from an image's name and first bytes, or returns the reason why it is unusable.
