@@ -68,8 +68,8 @@ struct Arguments {
     /// Fill that database to this scale of pgbench, and keep pgbench running. A scale of 340 is 5 GB.
     #[arg(long, requires = "postgres")]
     scale: Option<u32>,
-    /// Measure the throughput of that database with and without Quorate instead.
-    #[arg(long, conflicts_with_all = ["steady", "many", "haproxy", "peers", "only", "postgres"])]
+    /// Measure the throughput of that database with and without Quorate instead. With --steady, saturate it.
+    #[arg(long, conflicts_with_all = ["many", "haproxy", "peers", "only", "postgres"])]
     pgbench: bool,
     /// Inject only these faults.
     #[arg(long, value_enum, value_delimiter = ',')]
@@ -133,6 +133,9 @@ impl Name {
 
 fn main() -> Result<(), Failure> {
     let arguments = Arguments::parse();
+    if let Some(minutes) = arguments.steady.filter(|_| arguments.pgbench) {
+        return postgres::throughput::saturate(&arguments.quorate, minutes);
+    }
     if arguments.pgbench {
         return postgres::throughput::measure(&arguments.quorate, arguments.runs);
     }

@@ -19,6 +19,8 @@ pub const IDENTIFY_DATA: u32 = 0x0260_0022;
 /// For the type PostgreSQL Replica: returns one byte for the replica on the node. The input is the id of its template's
 /// resource.
 pub const HAS_UNLOGGED_ROWS: u32 = 0x0260_0026;
+/// The same for the names of its users' replication slots, one on a line.
+pub const LIST_SLOTS: u32 = 0x0260_002A;
 
 #[derive(Clone, PartialEq, Eq, Default, Debug)]
 #[non_exhaustive]

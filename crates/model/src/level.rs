@@ -44,6 +44,8 @@ pub enum Feature {
     KeyExposure,
     /// TakeFromOthers holds for one start (policies 25.8).
     SingleTakeover,
+    /// A move for a check or a probe needs evidence that it helps (policies 5.21, 32.13, 35.16).
+    Evidence,
 }
 
 /// Name of the validation check for what an upgrade changes.
@@ -68,7 +70,8 @@ impl Version {
             | Feature::CopyProviders
             | Feature::TaskZones
             | Feature::KeyExposure
-            | Feature::SingleTakeover => self.level >= 5,
+            | Feature::SingleTakeover
+            | Feature::Evidence => self.level >= 5,
         }
     }
 

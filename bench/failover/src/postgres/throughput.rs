@@ -39,6 +39,21 @@ pub fn measure(quorate: &Path, runs: usize) -> Result<(), Failure> {
     Ok(())
 }
 
+/// Keeps the cores and the disk busy with pgbench and its checkpoints. Fails if the primary changes or a replica fails.
+pub fn saturate(quorate: &Path, minutes: u64) -> Result<(), Failure> {
+    let database = ReplicatedDatabase::bootstrap(quorate, NODES.len())?;
+    database.create("Settings=max_wal_size=256MB")?;
+    pgbench(&database.lab, ADDRESS, &["--initialize", "--scale=50"])?;
+    let output = pgbench(&database.lab, ADDRESS, &["--client=32", "--jobs=2", &format!("--time={}", minutes * 60)]);
+    let events = database.shell("n1", "quorate events --limit 0")?;
+    let count = |words: &str| events.lines().filter(|line| line.contains(words)).count();
+    if count("is promoted") != 1 || count("failed on") != 0 {
+        return Err(database.with_diagnosis("the load has caused a failover").into());
+    }
+    println!("{}no failover in {minutes} minutes", output?);
+    Ok(())
+}
+
 fn transactions_per_second(lab: &Lab, host: &str) -> Result<f64, Failure> {
     let query = "SELECT count(*) FROM pg_stat_replication WHERE sync_state = 'quorum' AND state = 'streaming'";
     wait::within(DEADLINE, || sql(lab, host, query).ok().filter(|count| count == "2"))

@@ -42,6 +42,11 @@ impl Client {
             return Err(unknown(&account.to_string()));
         }
         let name = Some(account_name(account)).filter(|name| *name != account.to_string());
+        let is_grant = matches!(change, Change::Allow(_));
+        if is_grant && name.is_some() && self.granted_name(account).await?.is_some_and(|old| Some(old) != name) {
+            // The new holder of an id does not inherit the rights of the old one.
+            self.change_access(account, Change::Forget, &[]).await?;
+        }
         let extra_steps = match (change, account.account()) {
             (Change::Forget, Some(Account::User(_) | Account::Group(_))) => self.name_steps(account, None).await?,
             (Change::Allow(_), Some(Account::User(_) | Account::Group(_))) => self.name_steps(account, name).await?,
@@ -53,15 +58,21 @@ impl Client {
 
     /// Returns the steps that note whom an id stands for. On another node it may be somebody else's.
     async fn name_steps(&self, account: &Sid, name: Option<String>) -> Result<Vec<BatchStep>, Refusal> {
-        let (sid, value) = (account.to_string(), name.map(Value::Sz));
-        let stored =
-            if_exists(self.key(ACCOUNT_NAMES).await)?.into_iter().flat_map(|key| key.values).find(|it| it.0 == sid);
-        let step = match value {
-            _ if stored.map(|(_, name)| name) == value => return Ok(Vec::new()),
-            Some(value) => BatchStep::SetValue { name: sid, value },
+        let sid = account.to_string();
+        let step = match name {
+            _ if self.granted_name(account).await? == name => return Ok(Vec::new()),
+            Some(name) => BatchStep::SetValue { name: sid, value: Value::Sz(name) },
             None => BatchStep::DeleteValue { name: sid },
         };
         Ok(vec![BatchStep::CreateKey { path: ACCOUNT_NAMES.into() }, step])
+    }
+
+    async fn granted_name(&self, account: &Sid) -> Result<Option<String>, Refusal> {
+        let mut values = if_exists(self.key(ACCOUNT_NAMES).await)?.into_iter().flat_map(|key| key.values);
+        Ok(values.find_map(|(sid, name)| match name {
+            Value::Sz(name) if sid == account.to_string() => Some(name),
+            _ => None,
+        }))
     }
 
     /// Updates the access list and executes `extra_steps` in the same batch. Retries on concurrent modification.

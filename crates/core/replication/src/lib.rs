@@ -98,6 +98,8 @@ pub enum Obstacle {
     Lagging,
     /// This replica has more of the log, but cannot send it.
     BehindClosedReplica(Node),
+    /// Its probes fail, or it has just resigned because they did.
+    Faulty,
     CopiesStarting,
     NoScore,
     PromotionFailed,

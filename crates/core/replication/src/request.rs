@@ -1,6 +1,6 @@
 //! What the processes of a replicated resource ask their node's service, and its responses.
 
-use crate::streaming::Instruction;
+use crate::streaming::{Instruction, UserSlots};
 use crate::{Change, Node, promotable};
 use serde::{Deserialize, Serialize};
 use std::collections::{BTreeMap, BTreeSet};
@@ -58,6 +58,34 @@ pub struct Context {
     pub is_switching_over: bool,
     /// The other replicas connect to this one by IPv6.
     pub is_ipv6: bool,
+    /// With `None`, the cluster's functional level has no place for what the probes find.
+    #[serde(skip_serializing_if = "crate::is_default")]
+    pub probing: Option<Probing>,
+}
+
+/// What the probes of a replica have to know.
+#[derive(Clone, PartialEq, Eq, Default, Debug, Serialize, Deserialize)]
+#[serde(default)]
+pub struct Probing {
+    /// The other replicas that run.
+    pub peers: BTreeMap<Node, Peer>,
+    /// The primary has a fault, and asks whether the others are well.
+    pub inquiry: Option<u64>,
+    /// The answers to that inquiry show that a failover helps.
+    pub has_successor: bool,
+    pub is_primary_unreached: bool,
+    /// The slots of the primary, if they are known.
+    pub user_slots: Option<UserSlots>,
+}
+
+/// Where the server of another replica listens.
+#[derive(Clone, PartialEq, Eq, Default, Debug, Serialize, Deserialize)]
+pub struct Peer {
+    /// The role's address for a primary, and the node's own in the network of the clients for a standby.
+    pub client_host: Option<String>,
+    /// Any of these will do for replication.
+    pub hosts: Vec<String>,
+    pub port: u16,
 }
 
 /// The cluster as a promotable agent sees it.

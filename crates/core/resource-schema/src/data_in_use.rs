@@ -4,9 +4,10 @@
 use crate::declarations::Data;
 use crate::start::Start;
 use crate::storage_in_use::{SETTING, values};
-use model::Value;
 use model::property::row::{dword, list, text};
 use model::property::{Property, Range};
+use model::{Value, Win32Code};
+use std::path::Path;
 
 pub const DATA_IN_USE: Property =
     list("DataInUse", "the directory or file on which it has last run, and the number of that start").read_only();
@@ -18,6 +19,10 @@ pub const GIVE_UP_DATA: Property = dword(
     Range::Any,
     "it may start on other data than that of the starts up to this number; with 4294967295, always",
 );
+
+/// The status codes of an online resource whose data directory takes no writes.
+pub const DATA_IS_FULL: Win32Code = Win32Code::ERROR_DISK_FULL;
+pub const DATA_IS_UNUSABLE: Win32Code = Win32Code::ERROR_NOT_READY;
 
 /// The command line of a database role begins like this, and its data is in its working directory.
 const DATABASE_ROLE: &str = "v=$(cat PG_VERSION) && ";
@@ -62,7 +67,8 @@ impl DataInUse {
     /// Returns the record that the next start has to match. Whoever names another path asks for other data.
     pub fn required(start: &Start) -> Option<DataInUse> {
         let is_given_up = |record: &DataInUse| record.generation <= start.dword(GIVE_UP_DATA.name, 0);
-        DataInUse::stored(start).filter(|record| Some(&*record.path) == path_of(start) && !is_given_up(record))
+        let is_named = |record: &DataInUse| path_of(start).map(Path::new) == Some(Path::new(&record.path));
+        DataInUse::stored(start).filter(|record| is_named(record) && !is_given_up(record))
     }
 
     pub fn to_value(&self) -> Value {

@@ -70,6 +70,10 @@ pub enum DiskOperation {
         files: Vec<String>,
         owner: String,
     },
+    /// Replies whether the directory takes writes.
+    TryWrite {
+        directory: String,
+    },
     /// Fails if other users could turn one of the paths against root.
     CheckPaths {
         paths: Vec<(String, PathCheck)>,

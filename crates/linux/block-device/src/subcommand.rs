@@ -59,6 +59,7 @@ pub fn run(mut arguments: impl Iterator<Item = OsString>) -> ExitCode {
         DiskOperation::GiveAway { files, owner } => {
             reply(files.iter().try_for_each(|file| file_system::give_away(file, &owner)))
         }
+        DiskOperation::TryWrite { directory } => reply(Ok(os::write_probe::probe(directory.as_ref(), true))),
         DiskOperation::CheckPaths { paths } => reply(paths.iter().try_for_each(|(path, check)| {
             check.run(path.as_ref()).map_err(|error| DiskError::failed(format!("{path} cannot be used: {error}")))
         })),

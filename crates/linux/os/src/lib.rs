@@ -14,6 +14,7 @@ pub mod process;
 mod program;
 mod stamp;
 pub mod trusted_program;
+pub mod write_probe;
 pub mod write_queue;
 
 pub use file::Durability;

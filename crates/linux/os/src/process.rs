@@ -20,6 +20,8 @@ pub struct ProcessStat {
     pub traced: bool,
     /// It waits for an event, not for a disk.
     pub sleeping: bool,
+    /// It waits in the kernel, usually for a disk.
+    pub uninterruptible: bool,
     pub parent: i32,
     pub group: i32,
     pub has_terminal: bool,
@@ -59,6 +61,7 @@ pub fn parse_stat(line: &[u8]) -> Option<ProcessStat> {
         stopped: matches!(state, "T" | "t"),
         traced: state == "t",
         sleeping: state == "S",
+        uninterruptible: state == "D",
         parent: fields.next()?.parse().ok()?,
         group: fields.next()?.parse().ok()?,
         has_terminal: fields.nth(1)? != "0",

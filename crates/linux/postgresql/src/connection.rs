@@ -10,16 +10,21 @@ use tokio::time::sleep;
 use tokio_postgres::error::SqlState;
 use tokio_postgres::{Client, NoTls, SimpleQueryMessage, SimpleQueryRow};
 
-/// The session never waits for a standby, whatever the defaults of the database are.
+/// The session never waits for a standby and fires no trigger, whatever the defaults of the database are.
 const OPTIONS: &str = "-c synchronous_commit=local -c search_path=pg_catalog -c statement_timeout=0 -c idle_session_timeout=0 \
     -c default_transaction_read_only=off -c default_transaction_isolation=read\\ committed -c log_statement=none \
-    -c log_min_duration_statement=-1 -c lock_timeout=1s -c local_preload_libraries=";
+    -c log_min_duration_statement=-1 -c lock_timeout=1s -c local_preload_libraries= -c role=none -c lc_messages=C \
+    -c idle_in_transaction_session_timeout=0 -c session_replication_role=replica -c exit_on_error=off";
+/// A trigger on logins could lock the supervisor out.
+const OPTIONS_SINCE_17: &str = "-c event_triggers=off -c transaction_timeout=0";
 const NO_LIBRARIES: &str = "-c session_preload_libraries=";
 
 #[derive(Clone)]
 pub(crate) struct Endpoint {
-    socket: PathBuf,
-    user: String,
+    pub socket: PathBuf,
+    pub user: String,
+    /// The major version of the server.
+    pub version: u32,
     pub timeout: Duration,
 }
 
@@ -42,9 +47,9 @@ pub(crate) async fn within<T>(limit: Duration, work: impl Future<Output = Result
 }
 
 impl Endpoint {
-    pub fn new(config: &Config) -> Endpoint {
+    pub fn new(config: &Config, version: u32) -> Endpoint {
         let socket = config.local_directory().join(format!(".s.PGSQL.{}", config.port));
-        Endpoint { socket, user: config.user.clone(), timeout: config.response_timeout }
+        Endpoint { socket, user: config.user.clone(), version, timeout: config.response_timeout }
     }
 
     pub async fn connect(&self) -> Result<Connection> {
@@ -67,7 +72,12 @@ impl Endpoint {
 
     async fn connect_to(&self, database: &str, option: &str) -> Result<Connection> {
         let mut config = tokio_postgres::Config::new();
-        config.user(&self.user).dbname(database).application_name("quorate").options(format!("{OPTIONS} {option}"));
+        let newer = if self.version >= 17 { OPTIONS_SINCE_17 } else { "" };
+        config
+            .user(&self.user)
+            .dbname(database)
+            .application_name("quorate")
+            .options(format!("{OPTIONS} {newer} {option}"));
         let connect = async {
             Ok(config.connect_raw(UnixStream::connect(&self.socket).await.with_path(&self.socket)?, NoTls).await?)
         };

@@ -38,7 +38,7 @@ pub enum Error {
     #[error("another replica uses its data directory; if nodes share a file system, put {{node}} in DataDirectory")]
     Shared,
     #[error(
-        "its rule `{0}` would admit clients on every network of the node; narrow the rule, or set listen_addresses in the property Settings"
+        "its rule `{0}` would admit clients who could not connect before; narrow the rule, or set listen_addresses in the property Settings"
     )]
     WiderAccess(String),
     #[error("one of its passwords has more than one line; set that secret again")]

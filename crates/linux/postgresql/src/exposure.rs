@@ -6,17 +6,22 @@ use std::net::IpAddr;
 
 const LOOPBACK: [&str; 2] = ["127.0.0.0/8", "::1/128"];
 
-pub(crate) fn listens_everywhere(listen_addresses: &str) -> bool {
-    listen_addresses.split(',').any(|address| matches!(address.trim().trim_matches('"'), "*" | "0.0.0.0" | "::"))
-}
-
-/// Returns the first rule that may admit a client from outside this machine and `subnets`. What is not understood may.
-pub(crate) fn first_wider_rule(rules: &str, subnets: &[String]) -> Option<String> {
-    let asked_for = subnets.iter().map(String::as_str).chain(LOOPBACK);
+/// Returns the first rule that may admit a client who could not connect before, and is outside `subnets`. What is not
+/// understood may.
+pub(crate) fn first_wider_rule(rules: &str, listen_addresses: &str, subnets: &[String]) -> Option<String> {
+    let listens_on =
+        |names: &[&str]| listen_addresses.split(',').any(|it| names.contains(&it.trim().trim_matches('"')));
+    if listens_on(&["*", "0.0.0.0", "::"]) {
+        return None;
+    }
+    // The permissions of its socket may have been all that kept the users of the machine out.
+    let has_loopback = listens_on(&["localhost", "127.0.0.1", "::1"]);
+    let asked_for = subnets.iter().map(String::as_str).chain(LOOPBACK.into_iter().filter(|_| has_loopback));
     let allowed = Vec::from_iter(asked_for.filter_map(|subnet| subnet.parse::<Subnet>().ok()));
     let is_allowed = |it: Subnet| allowed.iter().any(|outer| outer.prefix <= it.prefix && outer.contains(it.address));
     let is_narrow = |line: &str| match Vec::from_iter(line.replace(", ", ",").split_whitespace())[..] {
-        [] | ["local", ..] | [_, _, _, "samehost", ..] | [_, _, _, _, "reject"] => true,
+        [] | ["local", ..] | [_, _, _, _, "reject"] => true,
+        [_, _, _, "samehost", ..] => has_loopback,
         [_, _, _, source, mask, ..] => parse_source(source, mask).is_some_and(is_allowed),
         _ => false,
     };
@@ -45,8 +50,9 @@ mod tests {
 
     #[test]
     fn rules_beyond_the_subnets_of_the_role_are_found() {
-        let is_wider =
-            |rule: &str| first_wider_rule(&format!("# a\r\n{rule} # b\r\n"), &["10.1.0.0/24".into()]).is_some();
+        let is_wider = |rule: &str| {
+            first_wider_rule(&format!("# a\r\n{rule} # b\r\n"), "localhost", &["10.1.0.0/24".into()]).is_some()
+        };
         for rule in [
             "local all all trust",
             "host all all ::1/128 trust",
@@ -62,6 +68,8 @@ mod tests {
             assert!(is_wider(&format!("host all all {source} trust")), "{source}");
         }
         assert!(is_wider("include other.conf"));
-        assert!(listens_everywhere("localhost, *") && !listens_everywhere("localhost,10.1.0.1"));
+        let widens =
+            |source, addresses| first_wider_rule(&format!("host all all {source} trust"), addresses, &[]).is_some();
+        assert!(!widens("all", "localhost, *") && widens("all", "localhost,10.1.0.1") && widens("127.0.0.1/32", ""));
     }
 }

@@ -44,14 +44,18 @@ impl PasswordFile {
         if self.previous_in.is_some_and(|it| it != term) { self.select(None) } else { Ok(()) }
     }
 
-    /// Returns whether a refusal of the selected password is expected, because the primary may have the previous one.
-    pub fn has_fallback(&self) -> bool {
-        self.previous_in.is_none() && self.previous.is_some()
+    pub fn has_two(&self) -> bool {
+        self.previous.is_some()
+    }
+
+    /// Returns whether the previous password is selected.
+    pub fn is_previous(&self) -> bool {
+        self.previous_in.is_some()
     }
 
     /// Changes between the two passwords, if there are two.
     pub fn try_other(&mut self, term: u64) -> Result<()> {
-        self.select(self.has_fallback().then_some(term))
+        self.select((self.has_two() && !self.is_previous()).then_some(term))
     }
 
     /// Called when replication works with the selected password.

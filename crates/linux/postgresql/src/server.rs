@@ -77,7 +77,7 @@ impl Server {
         Ok(Server {
             process,
             mode,
-            endpoint: Endpoint::new(config),
+            endpoint: Endpoint::new(config, data.version()?.parse().unwrap_or_default()),
             connection: None,
             log,
             started: Instant::now(),
@@ -85,6 +85,10 @@ impl Server {
             variant: Variant::default(),
             client_rules: String::new(),
         })
+    }
+
+    pub fn is_outdated(&self) -> bool {
+        self.process.id().is_some_and(crate::processes::is_outdated)
     }
 
     pub fn has_opened(&self) -> bool {

@@ -31,10 +31,25 @@ struct Log {
 }
 
 #[derive(PartialEq, Debug)]
-enum Change {
+pub(crate) enum Change {
     Drop(String),
     Create(String),
+    /// It retains no log until a client has used it.
+    CreateIdle(String),
     Advance(String, u64),
+}
+
+impl Change {
+    /// PostgreSQL allows only letters, digits and underscores in the name of a slot.
+    pub async fn apply(&self, connection: &Connection) -> Result<()> {
+        let call = match self {
+            Change::Drop(name) => format!("pg_drop_replication_slot('{name}')"),
+            Change::Create(name) => format!("pg_create_physical_replication_slot('{name}', true)"),
+            Change::CreateIdle(name) => format!("pg_create_physical_replication_slot('{name}')"),
+            Change::Advance(name, lsn) => format!("pg_replication_slot_advance('{name}', '0/0'::pg_lsn + {lsn})"),
+        };
+        connection.rows(&format!("SELECT {call}")).await.map(drop)
+    }
 }
 
 impl Log {
@@ -85,15 +100,8 @@ pub(crate) async fn maintain(
         slots.push(Slot { name: row.text(0).into(), is_active, is_lost, has_xmin, restart_lsn: row.lsn(4)? });
     }
     for change in plan(&slots, needed, log) {
-        let call = match change {
-            Change::Drop(name) => format!("pg_drop_replication_slot('{name}')"),
-            Change::Create(name) => format!("pg_create_physical_replication_slot('{name}', true)"),
-            Change::Advance(name, lsn) => {
-                slots.retain(|slot| slot.name != name);
-                format!("pg_replication_slot_advance('{name}', '0/0'::pg_lsn + {lsn})")
-            }
-        };
-        connection.rows(&format!("SELECT {call}")).await?;
+        slots.retain(|slot| !matches!(&change, Change::Advance(name, _) if *name == slot.name));
+        change.apply(connection).await?;
     }
     Ok(slots
         .iter()

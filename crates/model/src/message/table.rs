@@ -772,4 +772,7 @@ message_table! {
     1077 PowerAgentIsAwaited { node } "{node} may only be paused, and its power agent is switching it off";
     1078 PowerAgentGaveUp { node } "the power agent of {node} has given up, and the lease of that node is over";
     1079 GroupStillWaitsForMaintenance { group node next } "Group \"{group}\" is still not started: it may have been started by hand on {node}, which is down. Confirm that machine off or, once it is up and nothing of the group runs there, repeat `{next}`.";
+    // What serves, and moves that help.
+    1080 HasFaultyReplica {} "has a replica whose probes fail";
+    1081 ItsStartTookTooLong {} "another start there would take as long";
 }

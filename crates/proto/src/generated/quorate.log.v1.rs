@@ -597,6 +597,9 @@ pub mod node_command {
         pub incarnation: u64,
         #[prost(message, repeated, tag = "3")]
         pub results: ::prost::alloc::vec::Vec<CheckResult>,
+        /// The index that the node had applied before the probes began.
+        #[prost(uint64, optional, tag = "4")]
+        pub probed_after: ::core::option::Option<u64>,
     }
     #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
     pub struct Replica {

@@ -1,23 +1,24 @@
-//! `quorate resource-postgresql`: one thread supervises the server as its user, and one talks to the service.
+//! `quorate resource-postgresql`: one thread supervises the server as its user, one probes it, and one talks to the service.
 
 use super::{RETRY_INTERVAL, call, connect, own_request, runtime, variable};
 use client::Client;
-use postgresql::Config;
+use postgresql::{Config, Probes, Resignation};
 use replication::Change;
 use replication::request::{Assignment, Operation};
-use replication::streaming::{Report, Status};
+use replication::streaming::{Fault, Report, Status};
 use resource_schema::types::postgresql as schema;
 use std::path::PathBuf;
 use std::process::ExitCode;
 use std::time::Duration;
 use tokio::signal::unix::{SignalKind, signal};
-use tokio::sync::watch;
+use tokio::sync::{oneshot, watch};
 use tokio::time::{sleep, timeout};
 
 const HEARTBEAT_INTERVAL: Duration = Duration::from_millis(500);
 /// A server that is still recovering after this time counts as started. A wrong setting makes it exit sooner.
 const START_GRACE: Duration = Duration::from_secs(3);
 const LAST_REPORT_TIMEOUT: Duration = Duration::from_secs(2);
+const RESIGNATION_TIMEOUT: Duration = Duration::from_secs(10);
 
 type Failure = Box<dyn std::error::Error + Send + Sync>;
 
@@ -36,11 +37,16 @@ async fn relay() -> Result<(), Failure> {
     let (assignments, assignments_receiver) =
         watch::channel(call(&client, &own_request(Operation::Watch(None))).await?);
     let (reports_sender, reports) = watch::channel(Report::default());
-    let (done, is_done) = tokio::sync::oneshot::channel();
-    std::thread::spawn(move || done.send(supervise(config, assignments_receiver, reports_sender)));
+    let (done, is_done) = oneshot::channel();
+    let (resign, resignation) = oneshot::channel();
+    std::thread::spawn(move || done.send(supervise(config, assignments_receiver, reports_sender, resign)));
     tokio::spawn(receive_assignments(client.clone(), assignments));
-    let reporter = tokio::spawn(send_reports(client, reports));
-    is_done.await??;
+    tokio::spawn(print_heartbeats_while_disk_hangs(reports.clone()));
+    let reporter = tokio::spawn(send_reports(client.clone(), reports));
+    tokio::select! {
+        result = is_done => result??,
+        Ok(resignation) = resignation => return Err(step_down(&client, resignation).await),
+    }
     // The last report says whether the archive is complete. Without it, the cluster assumes that it is not.
     drop(timeout(LAST_REPORT_TIMEOUT, reporter).await);
     Ok(())
@@ -50,8 +56,22 @@ fn supervise(
     config: Config,
     assignments: watch::Receiver<Assignment>,
     reports: watch::Sender<Report>,
+    resign: oneshot::Sender<Resignation>,
 ) -> Result<(), Failure> {
     config.enter_user(&assignments.borrow().context)?;
+    // It has the rights of this thread, and goes on while this one hangs on the disk. It ends with the supervisor.
+    let (probes, (_is_supervised, end)) =
+        (Probes::new(&config, assignments.clone(), reports.clone()), oneshot::channel::<()>());
+    std::thread::spawn(move || {
+        let runtime = runtime();
+        runtime.block_on(async {
+            tokio::select! {
+                resignation = probes.run() => drop(resign.send(resignation)),
+                _ = end => {}
+            }
+        });
+        runtime.shutdown_background();
+    });
     runtime().block_on(async {
         let mut terminate = signal(SignalKind::terminate())?;
         let is_launching = watch::Sender::new(false);
@@ -59,6 +79,29 @@ fn supervise(
         tokio::spawn(print_heartbeats(reports.subscribe(), is_launching.subscribe()));
         Ok(postgresql::supervise(config, assignments, reports, is_launching, terminate.recv()).await?)
     })
+}
+
+/// Ends the term without waiting for the server, whose processes may be unable to die. It commits nothing more: it needs
+/// standbys for that, and they detach before another one is promoted.
+async fn step_down(client: &Client, Resignation { fault, report }: Resignation) -> Failure {
+    postgresql::kill_server();
+    let request = own_request(Operation::Submit(Change::Report(report.into())));
+    // Without an answer, the term ends when the processes are gone.
+    let submit = async {
+        while call::<()>(client, &request).await.is_err() {
+            sleep(RETRY_INTERVAL).await;
+        }
+    };
+    drop(timeout(RESIGNATION_TIMEOUT, submit).await);
+    format!("it has resigned as the primary, because {fault}").into()
+}
+
+/// The supervisor may hang with the disk. The host could not kill it, and a restart would help nobody.
+async fn print_heartbeats_while_disk_hangs(mut reports: watch::Receiver<Report>) {
+    while reports.wait_for(|report| report.details.health.fault == Some(Fault::DiskHangs)).await.is_ok() {
+        println!("{}", schema::HEARTBEAT_LINE);
+        sleep(HEARTBEAT_INTERVAL).await;
+    }
 }
 
 /// The grace period counts from the launch, because a slow check before it can still fail. Other work may come first

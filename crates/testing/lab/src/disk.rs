@@ -15,6 +15,8 @@ pub enum DiskCondition {
     Healthy,
     /// No space is left.
     Full,
+    /// It rejects writes, as after an error of the file system.
+    ReadOnly,
     /// Frozen for most of the time.
     Slow,
     /// Frozen. Thaws by itself after three minutes.
@@ -57,6 +59,7 @@ impl Disk {
         let command = match condition {
             DiskCondition::Healthy => "well",
             DiskCondition::Full => "full",
+            DiskCondition::ReadOnly => "read-only",
             DiskCondition::Slow => "slow",
             DiskCondition::Hung => "hangs",
         };

@@ -9,6 +9,7 @@ use model::hive::{Key, join};
 use model::{Hive, Value};
 use proto::MESSAGE_BYTES_MAX;
 use proto::command::types::{BATCH_STEPS_MAX, BatchStep};
+use resource_schema::data_in_use::DATA_IN_USE;
 
 /// Maximum size of the values in one batch.
 const BATCH_BYTES_MAX: usize = MESSAGE_BYTES_MAX / 4;
@@ -50,6 +51,11 @@ impl RestorePlan {
 
     fn restore_object(&mut self, path: &str, current: Option<&Key>, target: &Key) {
         self.restore_descriptor(path, current, target);
+        // A resource that is created again must not start on other data than it had.
+        if let Some(record) = data_record(target).filter(|_| current.and_then(data_record).is_none()) {
+            let step = BatchStep::SetValue { name: DATA_IN_USE.name.into(), value: record.clone() };
+            self.push_value_step(&join(path, keys::PARAMETERS), step, record.size());
+        }
         for name in subkey_names(current, Some(target)) {
             let (path, now, then) =
                 (join(path, &name), current.and_then(|key| key.subkey(&name)), target.subkey(&name));
@@ -131,6 +137,10 @@ impl RestorePlan {
             _ => self.batches.push(vec![step]),
         }
     }
+}
+
+fn data_record(object: &Key) -> Option<&Value> {
+    object.subkey(keys::PARAMETERS)?.value(DATA_IN_USE.name)
 }
 
 #[cfg(test)]

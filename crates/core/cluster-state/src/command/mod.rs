@@ -271,6 +271,8 @@ pub struct CheckResults {
     pub incarnation: Incarnation,
     /// The name of each check, and the reason if it fails.
     pub results: Vec<(String, Option<String>)>,
+    /// The node had applied this index before the probes began. With it, an unchanged result is evidence (32.13).
+    pub probed_after: Option<u64>,
 }
 
 /// Changes the record of a replicated resource (policies 34, 35).

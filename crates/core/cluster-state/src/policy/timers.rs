@@ -45,7 +45,9 @@ impl Apply<'_> {
         let online = self.state.resource(id).state == ResourceState::OnlinePending;
         let doing = if online { message!(GoingOnline) } else { message!(GoingOffline) };
         let message = message!(ReportedNothing { limit, doing });
-        let failure = ObservedFailure { gone: false, code: 0, message };
+        // The code with which the resource host reports the same.
+        let code = if online && self.state.needs_evidence() { model::Win32Code::ERROR_TIMEOUT.number() } else { 0 };
+        let failure = ObservedFailure { gone: false, code, message };
         if online {
             self.resource_failed(id, failure);
         } else {

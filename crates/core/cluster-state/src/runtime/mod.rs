@@ -19,7 +19,7 @@ pub(crate) use indexes::{
     AffinityTag, Allocation, Occupancy, ProviderIndex, ProviderStatus, Roster, RosterEntry, SetCounts, StartKind,
 };
 use model::{ClusterTime, GroupId, GroupSetId, LocalTime, NodeId, ResourceId};
-pub use node::{CheckResult, Drain, DrainStatus, HandOverLease, NodeRuntime, Quarantine, RemovedIncarnation};
+pub use node::{CheckResult, Drain, DrainStatus, Evidence, HandOverLease, NodeRuntime, Quarantine, RemovedIncarnation};
 pub use resource::{Durations, Hold, Migration, MigrationStage, Recovery, ResourceRuntime, RestartStage};
 use std::cmp::Reverse;
 use std::sync::Arc;

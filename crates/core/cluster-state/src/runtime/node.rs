@@ -96,6 +96,18 @@ pub struct CheckResult {
     /// The reason for which the check began to fail; `None` while it passes.
     pub failure: Option<String>,
     pub since: WallTime,
+    pub evidence: Option<Evidence>,
+}
+
+/// Orders the probes of different nodes, by indexes of the log.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub struct Evidence {
+    /// The entry at which the result has changed.
+    pub changed_at: u64,
+    /// The latest entry that has reported it.
+    pub reported_at: u64,
+    /// The probe behind that report began after this entry.
+    pub probed_after: u64,
 }
 
 /// The duration of a node's quarantine.

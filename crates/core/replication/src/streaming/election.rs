@@ -42,7 +42,12 @@ impl Record {
     }
 
     pub fn most_advanced(&self) -> Option<(Node, &Wal)> {
-        let detached = self.replicas.keys().filter_map(|node| Some((*node, self.detached_wal(*node)?)));
+        // What only a primary that has resigned has was never acknowledged, and it may be unable to send it.
+        let others = self.nodes(|node, _| Some(node) != self.resigned && self.detached_wal(node).is_some());
+        let is_needed =
+            |node: &&Node| others.contains(node) || !self.quorums.iter().all(|it| it.is_covered_by(&others));
+        let detached =
+            self.replicas.keys().filter(is_needed).filter_map(|node| Some((*node, self.detached_wal(*node)?)));
         detached.max_by_key(|(node, wal)| (wal.end, !self.is_closed(*node)))
     }
 
@@ -85,6 +90,17 @@ impl Record {
     }
 
     pub(crate) fn candidacy(&self, node: Node) -> Candidacy {
+        let is_faulty = self.fault(node).is_some() || self.resigned == Some(node);
+        match (self.candidacy_by_log(node), &self.primary) {
+            (Candidacy::Best, Some(primary)) if is_faulty && primary.node != node => {
+                Candidacy::Impossible(Obstacle::Faulty)
+            }
+            (Candidacy::Best, None) if is_faulty => Candidacy::LastResort(Obstacle::Faulty),
+            (candidacy, _) => candidacy,
+        }
+    }
+
+    fn candidacy_by_log(&self, node: Node) -> Candidacy {
         if let Some(primary) = &self.primary {
             return match self.lag_bytes(node) {
                 _ if primary.node == node => Candidacy::Best,
@@ -147,7 +163,7 @@ impl Record {
         let keeps_timeline =
             self.timeline == 0 && latest == wal.end.timeline && self.replicas[&node].report.details.is_cleanly_stopped;
         self.timeline = if keeps_timeline { latest } else { latest.saturating_add(1) };
-        (self.system, self.is_forced) = (Some(wal.system), false);
+        (self.system, self.is_forced, self.resigned) = (Some(wal.system), false, None);
         self.primary =
             Some(Primary { node, promoted_at: wal.end, status: None, is_confirmed: false, is_demoting: false });
     }

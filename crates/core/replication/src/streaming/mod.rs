@@ -7,15 +7,19 @@
 mod consent;
 mod election;
 mod forecast;
+mod health;
 mod instruction;
 mod quorum;
 mod report;
+mod user_slots;
 mod wal;
 
 pub use election::Election;
+pub use health::{Fault, Health};
 pub use instruction::{Action, Instruction, Leadership, Rejoin, Upstream};
 pub use quorum::{CommitPolicy, Quorum};
 pub use report::{Details, PrimaryStatus, Report, Status};
+pub use user_slots::{UserSlot, UserSlots};
 pub use wal::{Position, Wal};
 
 use crate::{Facts, Node};
@@ -46,6 +50,9 @@ pub struct Record {
     /// The latest timelines on which no write was confirmed.
     #[serde(default, skip_serializing_if = "crate::is_default")]
     pub abandoned_timelines: Vec<u32>,
+    /// The last primary, if it has resigned for a fault and has no successor yet.
+    #[serde(default, skip_serializing_if = "crate::is_default")]
+    resigned: Option<Node>,
 }
 
 #[derive(Clone, PartialEq, Eq, Debug, Serialize, Deserialize)]
@@ -109,6 +116,7 @@ impl Record {
         let replica = &self.replicas[&node];
         let is_gone = facts.copies.get(&node).is_none_or(|copy| copy.attempt != replica.attempt);
         if is_gone || replica.report.status == (Status::Demoted { term: self.term }) {
+            self.resigned = self.fault(node).map(|_| node);
             (self.primary, self.term) = (None, self.term + 1);
             if facts.tracks_abandoned_timelines && !is_confirmed {
                 self.abandoned_timelines.push(self.timeline);

@@ -1,5 +1,6 @@
 //! What a replica reports about itself. Each report replaces the previous one.
 
+use super::{Health, UserSlots};
 use super::{Position, Wal};
 use crate::Node;
 use serde::{Deserialize, Serialize};
@@ -41,6 +42,11 @@ pub struct Details {
     /// The replica may have log that the archive lacks, and that no other replica would archive.
     #[serde(skip_serializing_if = "crate::is_default")]
     pub has_unarchived_log: bool,
+    #[serde(skip_serializing_if = "crate::is_default")]
+    pub health: Health,
+    /// `None` until they have been read.
+    #[serde(skip_serializing_if = "crate::is_default")]
+    pub user_slots: Option<UserSlots>,
 }
 
 #[derive(Clone, PartialEq, Eq, Default, Debug, Serialize, Deserialize)]

@@ -4,6 +4,7 @@ use crate::NameError;
 use crate::built_in::BuiltInType;
 use crate::data_in_use::{DATA_DIRECTORY, DATA_IN_USE, GIVE_UP_DATA};
 use crate::declarations::{Data, Proof, Runs, Safeguards, SecretRule, Serving, StopCase, StopProof};
+use crate::health_properties::{HEALTH_CHECK, HEALTH_CHECK_TIMEOUT};
 use crate::leftover::{LEFTOVER, Leftover, LeftoverRule, ResourceSettings};
 use model::property::Range;
 use model::property::row::{SWITCH, dword, text};
@@ -21,6 +22,8 @@ pub const TYPE: BuiltInType = BuiltInType {
     optional: &[
         DATA_DIRECTORY,
         GIVE_UP_DATA,
+        HEALTH_CHECK,
+        HEALTH_CHECK_TIMEOUT,
         text(
             LEFTOVER,
             "what remains until the unit is stopped, as with Type=oneshot: none, harmless, service or exclusive",
@@ -57,11 +60,14 @@ const SAFEGUARDS: Safeguards = Safeguards {
         ],
     },
     data: Data::Directory(DATA_DIRECTORY.name),
-    secrets: SecretRule::none(
-        "the unit has its own",
-        &[DATA_DIRECTORY.name, DATA_IN_USE.name, "Leftover", "ServiceName", "UnitType"],
-    ),
-    serving: Serving::None("systemd only tells whether the unit is active"),
+    secrets: SecretRule {
+        command_lines: &["HealthCheck"],
+        ..SecretRule::none(
+            "the unit has its own",
+            &[DATA_DIRECTORY.name, DATA_IN_USE.name, "Leftover", "ServiceName", "UnitType"],
+        )
+    },
+    serving: Serving::HealthCheck,
 };
 
 fn leftover(resource: &ResourceSettings<'_>) -> Leftover {

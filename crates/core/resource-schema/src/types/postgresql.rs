@@ -16,7 +16,7 @@ pub const TYPE: BuiltInType = BuiltInType {
             RESPONSE_TIMEOUT,
             10_000,
             Within(1_000, 3_600_000),
-            "the server has failed if it does not respond for this long",
+            "the server has failed if it does not respond for this long, and its disk or port after half of it",
         )
         .unit("ms"),
         dword(
@@ -39,7 +39,10 @@ pub const TYPE: BuiltInType = BuiltInType {
         dword(SYNCHRONOUS_STANDBYS, 1, Within(1, 63), "the number of standbys that confirm each commit"),
         text(USER, "the user who runs the server and is its superuser; if empty, postgres"),
     ],
-    optional: &[dword(EMPTY_UNLOGGED_TABLES, 0, Within(0, 1), "a switchover may empty unlogged tables that have rows")],
+    optional: &[
+        dword(EMPTY_UNLOGGED_TABLES, 0, Within(0, 1), "a switchover may empty unlogged tables that have rows"),
+        dword(LEAVE_SLOTS, 0, Within(0, 1), "a switchover may leave replication slots behind that cannot follow"),
+    ],
     reconfigurable: &[CLIENT_AUTHENTICATION, MINIMUM_STANDBYS, REPLAY_LAG_MAX, SETTINGS, SYNCHRONOUS_STANDBYS],
     can_be_copied: true,
     ..BuiltInType::new("PostgreSQL Replica", "postgresql-replica", SAFEGUARDS)
@@ -57,7 +60,9 @@ const SAFEGUARDS: Safeguards = Safeguards {
         command_lines: &[],
         harmless: &["BinDirectory", "ConfigFile", "DataDirectory", "User"],
     },
-    serving: Serving::BuiltIn("the server answers its supervisor; no commit is tried"),
+    serving: Serving::BuiltIn(
+        "its disks take writes, a commit is confirmed, and the standbys reach it where clients do",
+    ),
 };
 
 pub const BIN_DIRECTORY: &str = "BinDirectory";
@@ -65,6 +70,7 @@ pub const CLIENT_AUTHENTICATION: &str = "ClientAuthentication";
 pub const CONFIG_FILE: &str = "ConfigFile";
 pub const DATA_DIRECTORY: &str = "DataDirectory";
 pub const RESPONSE_TIMEOUT: &str = "HealthCheckTimeout";
+pub const LEAVE_SLOTS: &str = "LeaveSlots";
 pub const EMPTY_UNLOGGED_TABLES: &str = "EmptyUnloggedTables";
 pub const NODE_PLACEHOLDER: &str = "{node}";
 pub const MINIMUM_STANDBYS: &str = "MinimumStandbys";

@@ -3,11 +3,13 @@
 use crate::api_handle::ClientApi;
 use cluster_state::State;
 use cluster_state::command::{MemberCommand, ReplicaCommand};
-use model::{Attempt, NodeId, Refusal, ResourceId, Win32Code};
-use replication::request::{AgentNode, AgentView, Assignment, Context, Operation, Request};
-use replication::{Change, Record};
+use model::hive::join;
+use model::{Attempt, GroupId, NodeId, Refusal, ResourceId, ResourceState, Win32Code};
+use replication::request::{AgentNode, AgentView, Assignment, Context, Operation, Peer, Probing, Request};
+use replication::{Change, Record, streaming};
 use resource_schema::types::postgresql::{CLIENT_AUTHENTICATION, REPLAY_LAG_MAX, SETTINGS};
 use serde_json::{Value as Json, json};
+use std::net::IpAddr;
 use std::time::Duration;
 use tokio::time::{Instant, sleep, timeout_at};
 
@@ -76,7 +78,10 @@ async fn watch(
     let (mut latest, deadline) = (api.router.latest.clone(), Instant::now() + WATCH_TIMEOUT);
     loop {
         let current = assignment(&latest.get().state, copy, attempt)?;
-        if known != Some(&current) || Instant::now() >= deadline {
+        // A supervisor that does not know the probes would otherwise never wait.
+        let probing = current.context.probing.clone().filter(|_| known.is_some_and(|it| it.context.probing.is_some()));
+        let compared = Assignment { context: Context { probing, ..current.context.clone() }, ..current.clone() };
+        if known != Some(&compared) || Instant::now() >= deadline {
             return Ok(current);
         }
         sleep(POLL_INTERVAL).await;
@@ -105,12 +110,49 @@ fn assignment(state: &State, copy: ResourceId, attempt: u64) -> Result<Assignmen
             upstream_port: upstream.and_then(|upstream| record.replicas.get(&upstream)?.report.details.port),
             is_switching_over: state.is_switching_over(original),
             is_ipv6: state.config().nodes.get(&node).is_some_and(|node| node.address.starts_with('[')),
+            probing: state.needs_evidence().then(|| probing(state, original, record, node)),
         },
         upstream_hosts: upstream.map(|upstream| hosts(state, node, NodeId(upstream))).unwrap_or_default(),
         instruction,
         settings: start.list(SETTINGS).to_vec(),
         client_authentication: start.list(CLIENT_AUTHENTICATION).to_vec(),
     })
+}
+
+fn probing(state: &State, original: ResourceId, record: &streaming::Record, me: NodeId) -> Probing {
+    let group = state.primary_group(original);
+    let address = group.and_then(|group| online_address(state, group));
+    let peer = |(&node, replica): (&replication::Node, &streaming::Replica)| {
+        let client_host = match record.serving() == Some(node) {
+            true => address.map(|address| address.to_string()),
+            false => address.and_then(|address| address_beside(state, NodeId(node), address)),
+        };
+        let port = replica.report.details.port.filter(|_| node != me.0)?;
+        Some((node, Peer { client_host, hosts: hosts(state, me, NodeId(node)), port }))
+    };
+    let may_own = |node| group.is_some_and(|group| state.obstacle(group, NodeId(node), false).is_none());
+    Probing {
+        peers: record.replicas.iter().filter_map(peer).collect(),
+        inquiry: record.inquiry(),
+        has_successor: record.has_successor(may_own),
+        is_primary_unreached: record.is_primary_unreached(),
+        user_slots: record.user_slots().cloned(),
+    }
+}
+
+fn online_address(state: &State, group: GroupId) -> Option<IpAddr> {
+    let is_online = |id: &&ResourceId| state.resource_runtime(**id).is_some_and(|it| it.state == ResourceState::Online);
+    let mut online = state.config().groups[&group].resources.iter().filter(is_online);
+    online.find_map(|id| state.private_sz(*id, api::keys::ADDRESS)?.parse().ok())
+}
+
+/// Returns the address that a node has in the subnet of another one.
+fn address_beside(state: &State, node: NodeId, other: IpAddr) -> Option<String> {
+    let config = state.config();
+    let is_beside = |network| config.networks.get(network).is_some_and(|it| it.subnet.contains(other));
+    let interface = config.interfaces.values().find(|it| it.node == node && is_beside(&it.network))?;
+    let key = state.hive().key(&join(api::keys::NETWORK_INTERFACES, &interface.id.to_string()))?;
+    Some(api::stored::text(key, api::keys::ADDRESS).to_owned()).filter(|address| !address.is_empty())
 }
 
 /// Returns the subnets in which the groups that depend on a replicated resource have their addresses.

@@ -3,7 +3,7 @@
 pub(super) struct Hysteresis {
     rise: u32,
     fall: u32,
-    passing: Option<bool>,
+    pub passing: Option<bool>,
     /// Number of consecutive probes that disagree with `passing`.
     streak: u32,
     /// Without an earlier result, one failure is enough too.

@@ -24,13 +24,21 @@ const REPORT_INTERVAL: Duration = Duration::from_millis(100);
 /// Time after which a report is repeated if the state still does not show it.
 const REPORT_TIMEOUT: Duration = Duration::from_secs(5);
 
-/// The result after rise and fall; `None` until there is one.
-type Verdict = Option<Result<(), String>>;
+/// The result after rise and fall, from the latest probe that agrees with it.
+#[derive(Clone)]
+struct Verdict {
+    failure: Option<String>,
+    /// The index that this node had applied when that probe began.
+    probed_after: u64,
+}
 
 /// Dropping it stops the check, and kills its command.
 struct RunningCheck {
     check: NodeCheck,
-    verdict: watch::Receiver<Verdict>,
+    /// `None` until there is one.
+    verdict: watch::Receiver<Option<Verdict>>,
+    /// The index after which a move waits for a probe (policies 32.13). A new one starts a probe at once.
+    wanted: watch::Sender<u64>,
     task: JoinHandle<()>,
 }
 
@@ -102,26 +110,37 @@ fn restart_changed(api: &ClientApi, state: &State, running: &mut Vec<RunningChec
         let mut groups = state.config().groups.values().filter(|group| group.takes_best_owner);
         hysteresis.first_probe_decides = groups.any(|group| group.checks.iter().any(|it| it.name == check.name));
         let (sender, verdict) = watch::channel(None);
+        let wanted = watch::Sender::new(0);
         let task =
-            tokio::spawn(run(check.clone(), api.settings.node_name.clone(), hysteresis, sender, changed.clone()));
-        running.push(RunningCheck { check, verdict, task });
+            tokio::spawn(run(api.clone(), check.clone(), hysteresis, wanted.subscribe(), sender, changed.clone()));
+        running.push(RunningCheck { check, verdict, wanted, task });
     }
 }
 
 async fn run(
+    api: ClientApi,
     check: NodeCheck,
-    node: String,
     mut hysteresis: Hysteresis,
-    verdict: watch::Sender<Verdict>,
+    mut wanted: watch::Receiver<u64>,
+    verdict: watch::Sender<Option<Verdict>>,
     changed: Arc<Notify>,
 ) {
     let mut ticks = interval(check.interval);
     ticks.set_missed_tick_behavior(MissedTickBehavior::Delay);
     loop {
-        ticks.tick().await;
-        let result = probe::run(&check, &node).await;
-        if hysteresis.observe(result.is_ok()) == Some(result.is_ok()) {
-            verdict.send_replace(Some(result.map_err(|why| truncate(&why.to_string(), REASON_CHARS_MAX))));
+        let is_regular = tokio::select! {
+            biased;
+            _ = ticks.tick() => true,
+            Ok(()) = wanted.changed() => false,
+        };
+        wanted.mark_unchanged();
+        let probed_after = api.router.latest.get().state.index();
+        let result = probe::run(&check, &api.settings.node_name).await;
+        // Rise and fall count only probes that are an interval apart.
+        let passes = if is_regular { hysteresis.observe(result.is_ok()) } else { hysteresis.passing };
+        if passes == Some(result.is_ok()) {
+            let failure = result.err().map(|why| truncate(&why.to_string(), REASON_CHARS_MAX));
+            verdict.send_replace(Some(Verdict { failure, probed_after }));
             changed.notify_one();
         }
     }
@@ -131,14 +150,25 @@ fn is_stored(api: &ClientApi, state: &State, name: &str, fails: bool) -> bool {
     state.check_result(api.me(), name).is_some_and(|stored| stored.failure.is_some() == fails)
 }
 
-fn unreported(api: &ClientApi, state: &State, running: &[RunningCheck]) -> Vec<(String, Option<String>)> {
-    let results = running.iter().filter_map(|it| Some((it.check.name.clone(), it.verdict.borrow().clone()?.err())));
-    results.filter(|(name, failure)| !is_stored(api, state, name, failure.is_some())).collect()
+/// Returns the verdicts that have changed, or for which a move may wait. Asks for the probes that the latter need.
+fn unreported(api: &ClientApi, state: &State, running: &[RunningCheck]) -> Vec<(String, Verdict)> {
+    let to_report = |it: &RunningCheck| {
+        let (name, verdict) = (&it.check.name, it.verdict.borrow().clone()?);
+        if is_stored(api, state, name, verdict.failure.is_some()) {
+            let after = state.wanted_probe(api.me(), name)?;
+            if verdict.probed_after < after {
+                it.wanted.send_if_modified(|wanted| std::mem::replace(wanted, after) != after);
+                return None;
+            }
+        }
+        Some((name.clone(), verdict))
+    };
+    running.iter().filter_map(to_report).collect()
 }
 
 /// Sends the results and returns true, unless the majority was silent for a while: that was a pause too, although this
 /// node has kept its leader and lease. A retry is always sent, so that a slow network cannot suppress results.
-async fn report_if_fresh(api: &ClientApi, results: Vec<(String, Option<String>)>, is_retry: bool) -> bool {
+async fn report_if_fresh(api: &ClientApi, results: Vec<(String, Verdict)>, is_retry: bool) -> bool {
     const QUORUM_WAIT_MAX: Duration = Duration::from_millis(250);
     let started_at = tokio::time::Instant::now();
     api.router.wait_for_quorum().await;
@@ -150,9 +180,12 @@ async fn report_if_fresh(api: &ClientApi, results: Vec<(String, Option<String>)>
 }
 
 /// Sends the results, and waits until this node has applied them, so that they are not sent twice.
-async fn report(api: &ClientApi, results: Vec<(String, Option<String>)>) {
+async fn report(api: &ClientApi, verdicts: Vec<(String, Verdict)>) {
     let (pause, mut latest) = (sleep(REPORT_INTERVAL), api.router.latest.clone());
-    let report = CheckResults { node: api.me(), incarnation: api.incarnation, results: results.clone() };
+    let probed_after =
+        verdicts.iter().map(|(_, it)| it.probed_after).min().filter(|_| latest.get().state.needs_evidence());
+    let results = Vec::from_iter(verdicts.into_iter().map(|(name, verdict)| (name, verdict.failure)));
+    let report = CheckResults { node: api.me(), incarnation: api.incarnation, results: results.clone(), probed_after };
     let is_applied = |state: &State| {
         results
             .iter()

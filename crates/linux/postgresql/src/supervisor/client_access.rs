@@ -4,7 +4,7 @@ use super::Supervisor;
 use crate::config_files::{LAST_WORKING_FILE, RULES_POINTER_FILE, lines, settings_text};
 use crate::data_directory::{read_if_present, write_durably};
 use crate::error::{Error, Result};
-use crate::exposure::{first_wider_rule, listens_everywhere};
+use crate::exposure::first_wider_rule;
 use replication::request::Assignment;
 
 impl Supervisor {
@@ -23,14 +23,11 @@ impl Supervisor {
             return Ok(());
         }
         self.locate_client_rules().await?;
-        let rules = self.config.client_rules(&[])?;
-        let Some(rule) = first_wider_rule(&rules, &assignment.context.client_subnets) else {
-            return Ok(());
-        };
         let own = lines([("include", &*self.config.administrators_file().to_string_lossy())]);
         let addresses = self.candidate_value("listen_addresses", &(own + &settings_text(&assignment.settings))).await?;
         // The cluster does not override an address that the property Settings has.
         let is_set = assignment.settings.iter().any(|item| item.to_lowercase().trim().starts_with("listen_addresses"));
-        if is_set || listens_everywhere(&addresses) { Ok(()) } else { Err(Error::WiderAccess(rule)) }
+        let wider = first_wider_rule(&self.config.client_rules(&[])?, &addresses, &assignment.context.client_subnets);
+        wider.filter(|_| !is_set).map_or(Ok(()), |rule| Err(Error::WiderAccess(rule)))
     }
 }

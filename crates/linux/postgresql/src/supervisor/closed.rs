@@ -1,7 +1,7 @@
 //! A server that takes no connections. A hot standby stays like that until it knows which transactions were running, and
 //! after a crash only a new primary can tell it. Its position then comes from its files, and a signal promotes it.
 
-use super::decisions::{Remedy, choose_remedy};
+use super::streaming::Remedy;
 use super::{BUSY, IDLE, Supervisor, blocking};
 use crate::config_files::RoleSettings;
 use crate::control::Control;
@@ -101,11 +101,15 @@ impl Supervisor {
     async fn stream_while_closed(&mut self, assignment: &Assignment) -> Result<Duration> {
         let (term, action) = (assignment.instruction.term, &assignment.instruction.action);
         let is_wanted = match action {
-            Action::Follow(_) if self.standby.following == Some(term) => {
-                if self.streaming_error().is_none_or(|error| choose_remedy(&error, assignment) == Remedy::Retry) {
+            Action::Follow(upstream) if self.standby.following == Some(term) => {
+                if !self.standby.has_stalled(!upstream.status.replayed.contains_key(&self.config.node)) {
                     return Ok(IDLE);
                 }
-                self.diagnose_streaming(assignment)?;
+                let end = self.read_end(self.programs.control(&self.data).await?).await?.map_or(0, |wal| wal.end.lsn);
+                let is_catching_up = std::mem::replace(&mut self.standby.replayed_lsn, end) != end || end == 0;
+                if is_catching_up || self.diagnose_streaming(assignment, upstream, end).await == Remedy::Retry {
+                    return Ok(IDLE);
+                }
                 false
             }
             Action::Follow(_) | Action::CatchUp { .. } => self.unnamed_standby(assignment) == self.server().role,

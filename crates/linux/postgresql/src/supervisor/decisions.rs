@@ -143,25 +143,6 @@ pub(super) fn choose_join(assignment: &Assignment, upstream: &Upstream, own: &Wa
     }
 }
 
-#[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub(super) enum Remedy {
-    Retry,
-    OtherPassword,
-    Restart,
-    BaseBackup,
-}
-
-/// Returns what helps a standby whose WAL receiver has ended with this error.
-pub(super) fn choose_remedy(error: &str, assignment: &Assignment) -> Remedy {
-    match error {
-        // The package was updated under the running server.
-        _ if error.starts_with("could not load library") && !is_in_maintenance(assignment) => Remedy::Restart,
-        _ if error.ends_with("has already been removed") => Remedy::BaseBackup,
-        _ if error.contains("password authentication failed") => Remedy::OtherPassword,
-        _ => Remedy::Retry,
-    }
-}
-
 /// Returns how long a server that stops may take for its checkpoint. Commits wait meanwhile, so where a successor does
 /// not need the old primary, a crash recovery of that one is the smaller evil.
 pub(super) fn checkpoint_timeout(assignment: &Assignment, has_spare_standby: bool) -> Duration {
@@ -300,24 +281,6 @@ mod tests {
                 ["early", "rewound", "refused", "failed"].map(|flag| words.contains(flag));
             let attempts = Attempts { has_rewound, lacks_log, may_rebuild: !has_failed };
             assert_eq!(choose_join(&assignment(words), &upstream(!is_early), &own, attempts), join, "{words}: {own:?}");
-        }
-    }
-
-    #[test]
-    fn remedy_depends_on_why_streaming_has_failed() {
-        let replaced = "could not load library \"libpqwalreceiver.so\": undefined symbol";
-        for (error, words, remedy) in [
-            (replaced, "follow", Remedy::Restart),
-            (replaced, "follow maintenance", Remedy::Retry),
-            (
-                "ERROR:  requested WAL segment 0000000B0000000000000009 has already been removed",
-                "follow",
-                Remedy::BaseBackup,
-            ),
-            ("could not connect: FATAL:  password authentication failed for user", "follow", Remedy::OtherPassword),
-            ("could not connect", "follow", Remedy::Retry),
-        ] {
-            assert_eq!(choose_remedy(error, &assignment(words)), remedy, "{error}, {words}");
         }
     }
 

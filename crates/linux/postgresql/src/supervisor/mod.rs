@@ -7,9 +7,11 @@ mod decisions;
 mod limits;
 mod primary;
 mod rebuild;
+mod roles;
 mod settings;
 mod standby;
 mod start;
+mod streaming;
 
 use crate::connection::Connection;
 use crate::data_directory::DataDirectory;
@@ -18,11 +20,12 @@ use crate::password_file::PasswordFile;
 use crate::programs::Programs;
 use crate::replacement::{Replacement, free_bytes};
 use crate::server::{self, Mode, Server};
+use crate::user_slots::SlotCopies;
 use crate::wal_files::WalFiles;
-use crate::{Config, mounts, slots};
+use crate::{Config, mounts, processes, slots};
 use decisions::{Process, Situation, Step, is_in_maintenance};
 use replication::request::Assignment;
-use replication::streaming::{Action, Report, Status};
+use replication::streaming::{Action, Fault, Report, Status};
 use std::collections::BTreeMap;
 use std::time::{Duration, Instant};
 use tokio::sync::watch;
@@ -51,6 +54,7 @@ enum Topic {
     Archiver,
     Backlog,
     Slots,
+    UserSlots,
     Housekeeping,
     Limits,
     Restart,
@@ -85,6 +89,7 @@ struct Supervisor {
     primary: Option<primary::State>,
     rebuild: rebuild::State,
     archiving: archiving::State,
+    slot_copies: SlotCopies,
     housekeeping_due: Instant,
     has_housekeeping_failed: bool,
 }
@@ -113,6 +118,7 @@ pub async fn supervise(
         password_verifier: postgres_protocol::password::scram_sha_256(config.replication_password.as_bytes()),
         password_file: PasswordFile::create(&config)?,
         archiving: archiving::State::new(&config)?,
+        slot_copies: SlotCopies::new(&config),
         config,
         data,
         assignments,
@@ -182,6 +188,8 @@ impl Supervisor {
         match error {
             _ if self.server.is_none() => return Err(error),
             Error::PromotedByHand => return Err(error),
+            // No restart helps a server that is busy, or waits for its disk. The probes judge whether it serves.
+            Error::Unresponsive(_) if self.is_busy() => eprintln!("{error}, but it is working"),
             _ if is_lasting && is_in_maintenance => self.set_problem(Topic::Maintenance, Some(error.to_string())),
             _ if is_lasting => return Err(error),
             // An administrator may have terminated the session, or the server is just exiting.
@@ -189,6 +197,11 @@ impl Supervisor {
             _ => {}
         }
         Ok(())
+    }
+
+    fn is_busy(&self) -> bool {
+        let is_probed = self.assignments.borrow().context.probing.is_some();
+        is_probed && (self.reports.borrow().details.health.fault == Some(Fault::DiskHangs) || processes::is_working())
     }
 
     fn situation(&self, assignment: &Assignment) -> Situation {
@@ -258,7 +271,11 @@ impl Supervisor {
                 self.report_position(&connection, assignment).await?
             }
         };
-        if pause == IDLE && self.server.is_some() && Instant::now() >= self.housekeeping_due {
+        let is_due = Instant::now() >= self.housekeeping_due;
+        if pause == IDLE && self.server.is_some() {
+            self.follow_user_slots(&connection, assignment, is_due).await?;
+        }
+        if pause == IDLE && self.server.is_some() && is_due {
             self.server().endpoint.ping().await?;
             let error = self.keep_house(&connection, assignment).await.err();
             // A single error is usually a race with a standby that connects.
@@ -286,6 +303,31 @@ impl Supervisor {
         self.set_problem(Topic::Slots, problem);
         if self.settings.variant.synchronizes_slots && self.standby.following.is_some() {
             slots::drop_unsynchronized(connection).await?;
+        }
+        Ok(())
+    }
+
+    /// A switchover may come right after a slot was created, so new names do not wait until the housekeeping is due.
+    async fn follow_user_slots(
+        &mut self,
+        connection: &Connection,
+        assignment: &Assignment,
+        is_due: bool,
+    ) -> Result<()> {
+        let Some(probing) = &assignment.context.probing else { return Ok(()) };
+        let slots = match &assignment.instruction.action {
+            Action::Lead(_) if assignment.instruction.admits_clients => self.slot_copies.lead(connection, is_due).await,
+            Action::Follow(_) => self.slot_copies.follow(connection, probing.user_slots.as_ref(), is_due).await,
+            _ => return Ok(()),
+        };
+        match slots {
+            Ok(None) => {}
+            Ok(slots) => {
+                self.update_report(|report| report.details.user_slots = slots);
+                self.set_problem(Topic::UserSlots, None);
+            }
+            Err(error @ Error::Unresponsive(_)) => return Err(error),
+            Err(error) => self.set_problem(Topic::UserSlots, Some(format!("it cannot copy a slot: {error}"))),
         }
         Ok(())
     }

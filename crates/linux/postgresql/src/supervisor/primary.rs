@@ -23,12 +23,6 @@ const REPORT_INTERVAL: Duration = Duration::from_secs(2);
 const CHECKPOINT_DELAY: Duration = Duration::from_secs(1);
 /// Writes and flushes a record that changes nothing.
 const WRITE_RECORD: &str = "SELECT pg_logical_emit_message(true, 'quorate', '')";
-const REWIND_FUNCTIONS: [&str; 4] = [
-    "pg_ls_dir(text, boolean, boolean)",
-    "pg_stat_file(text, boolean)",
-    "pg_read_binary_file(text)",
-    "pg_read_binary_file(text, bigint, bigint, boolean)",
-];
 
 pub(super) struct State {
     pub term: u64,
@@ -40,6 +34,7 @@ pub(super) struct State {
     /// The latest report and its time; `None` while the server is in recovery.
     reported: Option<(PrimaryStatus, Instant)>,
     last_streamed: BTreeMap<Node, Instant>,
+    standby_grace: Duration,
     first_checkpoint: Checkpoint,
     /// Commits begin to wait for standbys only when the checkpointer has read the setting, which a checkpoint proves.
     synchronous_checkpoint: Checkpoint,
@@ -112,6 +107,9 @@ impl Supervisor {
                 status
             }
         };
+        // Once it has committed alone, nobody could take over from a primary that is cut off.
+        let is_unreached = assignment.context.probing.as_ref().is_some_and(|it| it.is_primary_unreached);
+        self.state().standby_grace = if is_unreached { self.config.response_timeout } else { STANDBY_GRACE };
         self.state().observe(connection, &endpoint, leadership, &mut status).await?;
         let limit = assignment.context.replay_lag_max_ms;
         let State { replay_lag, promoted, .. } = self.state();
@@ -153,43 +151,6 @@ impl Supervisor {
         Ok(())
     }
 
-    /// Repairs the two roles without which no replica could start or stream. A dump of roles, for example, overwrites them.
-    pub(super) async fn repair_roles(&self, connection: &Connection) -> Result<()> {
-        if self.primary.as_ref().and_then(State::timeline).is_none() {
-            return Ok(());
-        }
-        if !connection.row("SELECT rolcanlogin FROM pg_roles WHERE rolname = current_user").await?.is_true(0) {
-            eprintln!(
-                "letting the role {} log in again; ClientAuthentication can bar it from the network",
-                self.config.user
-            );
-            connection.rows("ALTER ROLE CURRENT_USER LOGIN").await?;
-        }
-        let query = format!(
-            "SELECT rolpassword FROM pg_authid WHERE rolname = '{REPLICATION_USER}' AND rolcanlogin AND rolreplication
-             AND rolconnlimit = -1 AND coalesce(rolvaliduntil, 'infinity') = 'infinity'
-             AND has_database_privilege(oid, 'postgres', 'CONNECT')
-             AND (SELECT bool_and(has_function_privilege(pg_authid.oid, name, 'EXECUTE')) FROM unnest(ARRAY['{}']) AS name)",
-            REWIND_FUNCTIONS.join("', '")
-        );
-        if connection.rows(&query).await?.first().is_none_or(|row| row.text(0) != self.password_verifier) {
-            eprintln!("repairing the role {REPLICATION_USER}");
-            connection.rows(&self.replication_user_statements()).await?;
-        }
-        Ok(())
-    }
-
-    fn replication_user_statements(&self) -> String {
-        format!(
-            "DO $$ BEGIN CREATE ROLE {REPLICATION_USER}; EXCEPTION WHEN duplicate_object THEN NULL; END $$;
-             ALTER ROLE {REPLICATION_USER} LOGIN REPLICATION CONNECTION LIMIT -1 VALID UNTIL 'infinity' PASSWORD '{}';
-             GRANT CONNECT ON DATABASE postgres TO {REPLICATION_USER};
-             GRANT EXECUTE ON FUNCTION {} TO {REPLICATION_USER}",
-            self.password_verifier,
-            REWIND_FUNCTIONS.join(", ")
-        )
-    }
-
     /// Prepares a server that has just left recovery for its standbys.
     async fn open_timeline(
         &mut self,
@@ -197,12 +158,20 @@ impl Supervisor {
         assignment: &Assignment,
         timeline: u32,
     ) -> Result<PrimaryStatus> {
-        let statements = self.replication_user_statements() + "; SELECT pg_walfile_name(pg_current_wal_lsn())";
-        if !connection.row(&statements).await?.text(0).starts_with(&format!("{timeline:08X}")) {
+        if !connection
+            .row("SELECT pg_walfile_name(pg_current_wal_lsn())")
+            .await?
+            .text(0)
+            .starts_with(&format!("{timeline:08X}"))
+        {
             return Err(Error::Unexpected("timeline"));
         }
         self.password_file.begin_term(assignment.instruction.term)?;
-        self.password_file.note_success()?;
+        // The role usually works as it is, so nothing that keeps it from being changed may stop the promotion.
+        match self.repair_replication_role(connection).await {
+            Ok(()) => self.password_file.note_success()?,
+            Err(error) => eprintln!("the role {REPLICATION_USER} cannot be changed: {error}"),
+        }
         // Without one of its slots, a primary still serves the other standbys. Housekeeping reports the error.
         drop(self.maintain_slots(connection, assignment).await);
         remove(&self.data.path.join("promote"))?;
@@ -230,6 +199,7 @@ impl State {
             promoted,
             reported: None,
             last_streamed,
+            standby_grace: STANDBY_GRACE,
             first_checkpoint: Checkpoint::Needed,
             synchronous_checkpoint: Checkpoint::Done,
             barrier: None,
@@ -264,7 +234,7 @@ impl State {
         }
         self.has_spare_standby = standbys.len() > quorum.required.max(1);
         self.last_streamed.extend(standbys.keys().map(|node| (*node, Instant::now())));
-        self.last_streamed.retain(|node, at| leadership.eligible.contains(node) && at.elapsed() < STANDBY_GRACE);
+        self.last_streamed.retain(|node, at| leadership.eligible.contains(node) && at.elapsed() < self.standby_grace);
         status.standbys = self.last_streamed.keys().copied().collect();
         status.replayed = standbys.iter().map(|(node, standby)| (*node, standby.replayed)).collect();
         status.has_checkpoint =

@@ -1,6 +1,6 @@
 //! Creates the data of a replica, or repairs it: `initdb`, `pg_rewind` and `pg_basebackup`.
 
-use super::decisions::{Attempts, Remedy, choose_remedy, is_given_up, is_in_maintenance, retry_delay};
+use super::decisions::{Attempts, is_given_up, is_in_maintenance, retry_delay};
 use super::{BUSY, IDLE, Supervisor, Topic, blocking};
 use crate::connection::within;
 use crate::data_directory::{DISCARDED, file_names, read_if_present, remove, write, write_durably};
@@ -8,7 +8,7 @@ use crate::error::{Error, Result};
 use crate::mounts::check_mounted;
 use crate::programs::Programs;
 use crate::replacement::BUILDING;
-use crate::server_log;
+use crate::{own_files, server_log};
 use replication::request::Assignment;
 use replication::streaming::{Action, Status, Upstream, Wal};
 use std::cell::Cell;
@@ -188,11 +188,12 @@ impl Supervisor {
     }
 
     /// Every rewind and base backup begins with a query, which therefore selects the password for them.
-    async fn query_primary(&mut self, assignment: &Assignment, query: &str) -> Result<String> {
+    pub(super) async fn query_primary(&mut self, assignment: &Assignment, query: &str) -> Result<String> {
         match self.run_query(assignment, query).await {
-            Err(error) if choose_remedy(&error.to_string(), assignment) == Remedy::OtherPassword => {
+            Err(error) if self.password_file.has_two() => {
                 self.password_file.try_other(assignment.instruction.term)?;
-                self.run_query(assignment, query).await
+                let second = self.run_query(assignment, query).await;
+                second.or_else(|_| self.password_file.try_other(assignment.instruction.term).and(Err(error)))
             }
             result => result,
         }
@@ -246,6 +247,7 @@ impl Supervisor {
         self.set_status(Status::Rewinding { percent: 0 });
         self.stop_server().await?;
         self.archive_before_rewind().await?;
+        self.keep_own_files().await?;
         self.rebuild.rewound_in = Some(term);
         self.data.begin_rewind()?;
         let has_begun_to_copy = Cell::new(false);
@@ -303,10 +305,24 @@ impl Supervisor {
         self.during_term(assignment, programs.run_with_progress("pg_basebackup", &arguments, report)).await?;
         mark_as_standby(&staging)?;
         self.stop_server().await?;
+        self.keep_own_files().await?;
         self.update_report(|report| report.data_id = None);
         self.rebuild.pending_rewind = None;
         let replacement = self.replacement.clone();
         blocking(move || replacement.commit()).await
+    }
+
+    /// Data that is half rewound may have the primary's files already.
+    async fn keep_own_files(&self) -> Result<()> {
+        if !matches!(self.data.has_data(), Ok(true)) {
+            return Ok(());
+        }
+        let mut files = Vec::from(own_files::DEFAULTS.map(String::from));
+        for setting in own_files::SETTINGS {
+            // Data that is replaced because it does not start may have no usable configuration.
+            files.extend(self.configured_value(setting, "postgresql.conf").await);
+        }
+        own_files::keep(&self.config, &files)
     }
 
     /// Fails for a directory with other files than a database, which no request deletes. A missing control file counts as
@@ -330,6 +346,7 @@ impl Supervisor {
             }
         }
         self.stop_server().await?;
+        self.keep_own_files().await?;
         self.update_report(|report| (report.data_id, report.status) = (None, Status::Empty));
         blocking(move || replacement.discard_old()).await
     }

@@ -1,12 +1,12 @@
 //! A server in recovery: detaches it, reads its position, and attaches it to another server.
 
-use super::decisions::{Join, Remedy, choose_join, choose_remedy, is_in_maintenance};
+use super::decisions::{Join, choose_join, is_in_maintenance};
+use super::streaming::Remedy;
 use super::{BUSY, IDLE, Supervisor, Topic};
 use crate::config_files::{RECOVERY_NAME, RoleSettings, quote, standby_name};
 use crate::connection::{Connection, within};
 use crate::data_directory::remove;
 use crate::error::{Error, Result};
-use crate::server_log::last_error;
 use crate::slots::slot_name;
 use crate::wal_files::parse_lsn;
 use replication::request::Assignment;
@@ -28,7 +28,8 @@ const IS_DETACHED: &str = "SELECT pg_wal_replay_resume() WHERE pg_is_wal_replay_
         AND NOT EXISTS (SELECT FROM pg_stat_wal_receiver),
     pg_last_wal_receive_lsn(), pg_size_bytes(current_setting('wal_segment_size')),
     (SELECT pid FROM pg_stat_wal_receiver WHERE status = 'waiting')";
-const PROGRESS: &str = "SELECT EXISTS (SELECT FROM pg_stat_wal_receiver WHERE status = 'streaming'), pg_last_wal_replay_lsn(), pg_is_wal_replay_paused()";
+const PROGRESS: &str = "SELECT EXISTS (SELECT FROM pg_stat_wal_receiver WHERE status = 'streaming'), pg_last_wal_replay_lsn(), pg_is_wal_replay_paused(),
+    pg_last_wal_receive_lsn()";
 
 #[derive(Default)]
 pub(super) struct State {
@@ -40,11 +41,11 @@ pub(super) struct State {
     pub waiting_since: Option<Instant>,
     is_paused: bool,
     stalled_since: Option<Instant>,
-    replayed_lsn: u64,
+    pub replayed_lsn: u64,
 }
 
 impl State {
-    fn has_stalled(&mut self, is_waiting: bool) -> bool {
+    pub fn has_stalled(&mut self, is_waiting: bool) -> bool {
         self.stalled_since = is_waiting.then(|| self.stalled_since.unwrap_or_else(Instant::now));
         self.stalled_since.take_if(|since| since.elapsed() > STALL_TIMEOUT).is_some()
     }
@@ -183,24 +184,6 @@ impl Supervisor {
         Ok(Some(IDLE))
     }
 
-    pub(super) fn streaming_error(&self) -> Option<String> {
-        last_error(&self.server.as_ref()?.log(&self.data)).map(String::from)
-    }
-
-    /// Reports why a standby does not stream, and returns what helps.
-    pub(super) fn diagnose_streaming(&mut self, assignment: &Assignment) -> Result<Remedy> {
-        let error = self.streaming_error().unwrap_or_else(|| "see its log".into());
-        let remedy = choose_remedy(&error, assignment);
-        if remedy != Remedy::OtherPassword || !self.password_file.has_fallback() {
-            self.set_problem(Topic::Replication, Some(format!("it cannot stream from the primary: {error}")));
-        }
-        self.rebuild.lacks_log_in = (remedy == Remedy::BaseBackup).then_some(assignment.instruction.term);
-        if remedy == Remedy::OtherPassword {
-            self.password_file.try_other(assignment.instruction.term)?;
-        }
-        Ok(remedy)
-    }
-
     pub(super) async fn follow(
         &mut self,
         connection: &Connection,
@@ -228,7 +211,11 @@ impl Supervisor {
         let is_replaying = std::mem::replace(&mut self.standby.replayed_lsn, row.lsn(1)?) != row.lsn(1)?;
         if self.standby.has_stalled(!is_streaming && !is_replaying) {
             self.standby.following = None;
-            if self.diagnose_streaming(assignment)? == Remedy::Restart {
+            let remedy = self.diagnose_streaming(assignment, upstream, row.lsn(1)?.max(row.lsn(3)?)).await;
+            if remedy != Remedy::OtherPassword {
+                self.report_streaming_error();
+            }
+            if remedy == Remedy::Restart {
                 return self.stop_server().await.map(|()| BUSY);
             }
         } else if is_streaming {

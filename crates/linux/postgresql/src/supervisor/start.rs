@@ -8,7 +8,7 @@ use crate::error::{Error, Result};
 use crate::mounts::check_mounted;
 use crate::programs::Programs;
 use crate::server::{Mode, Server};
-use crate::server_log;
+use crate::{own_files, server_log};
 use replication::request::Assignment;
 use replication::streaming::{Action, Status};
 use rustix::process::Signal;
@@ -62,6 +62,7 @@ impl Supervisor {
         for directory in self.data.linked_directories()? {
             check_mounted(&directory, &assignment.context)?;
         }
+        own_files::restore(&self.config)?;
         let (id, version) = (self.data.id()?, self.data.version()?);
         self.update_report(|report| (report.data_id, report.details.port) = (Some(id), Some(self.config.port)));
         (self.programs, self.version) = (Programs::find(&self.config, &version)?, version.parse().unwrap_or_default());

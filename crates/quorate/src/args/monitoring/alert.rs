@@ -92,7 +92,7 @@ pub(crate) struct DeliveryOptions {
     #[arg(long, value_name = "USER")]
     pub(crate) user: Option<String>,
     /// Send the event as JSON to http://... or https://...; the cluster stores the URL encrypted
-    #[arg(long, value_name = "URL", conflicts_with = "mail")]
+    #[arg(long, value_name = "URL", conflicts_with = "mail", env = "QUORATE_ALERT_WEBHOOK", hide_env_values = true)]
     pub(crate) webhook: Option<String>,
     /// Sign webhook requests with this secret; can also be set in the environment as QUORATE_ALERT_SECRET
     #[arg(long, value_name = "TEXT")]

@@ -134,6 +134,7 @@ fn evaluate_group(group: &GroupView, assessment: &Assessment) -> CheckView {
     let problem = assessment.problems.iter().find(|problem| problem.kind == "group");
     let status = match group.state() {
         GroupState::Online if problem.is_none() => CheckStatus::Ok,
+        GroupState::Online if group.unwell => CheckStatus::Critical,
         GroupState::Failed => CheckStatus::Critical,
         GroupState::Offline if should_be_online => CheckStatus::Critical,
         _ => CheckStatus::Warning,

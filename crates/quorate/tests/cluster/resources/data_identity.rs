@@ -23,11 +23,25 @@ fn other_data_needs_a_consent_that_is_used_up() {
 }
 
 #[test]
+fn record_survives_another_spelling_and_a_restore() {
+    let dir = tempfile::tempdir().unwrap();
+    let services = bootstrap(dir.path(), 1);
+    let sh = Shell(&services);
+    sh.ok("mkdir data; app G 'exec sleep 1000' DataDirectory=$PWD/data RestartAction=0; quorate group online G");
+    sh.eventually("quorate resource properties G-app --private | grep generation=1");
+    sh.ok("quorate group offline G; quorate cluster backup saved; mv data original; mkdir data");
+    sh.fails("quorate resource set G-app DataDirectory=$PWD//data/.; quorate group online G", "GiveUpData=1");
+    sh.ok("quorate group offline G; quorate group delete G --force; quorate cluster restore saved --force");
+    sh.fails("quorate group online G", "GiveUpData=1");
+}
+
+#[test]
 fn data_that_appears_after_the_start_is_recorded() {
     let dir = tempfile::tempdir().unwrap();
     let services = bootstrap(dir.path(), 1);
     let sh = Shell(&services);
     sh.ok("app G 'exec sleep 1000' DataDirectory=$PWD/data RestartAction=0; quorate group online G");
-    sh.ok("mkdir data; quorate group offline G; rmdir data");
-    sh.fails("quorate group online G", "is missing");
+    sh.ok("mkdir data; quorate group offline G");
+    sh.eventually("quorate resource properties G-app --private | grep generation=1");
+    sh.fails("rmdir data; quorate group online G", "is missing");
 }

@@ -100,3 +100,25 @@ fn checks_are_configuration_and_mistakes_change_nothing() {
     sh.ok("quorate group delete Front --force; quorate node-check delete well; quorate apply front.yaml");
     sh.ok("quorate group online Front; quorate diff all.yaml --prune");
 }
+
+#[test]
+fn outage_of_all_nodes_moves_nothing() {
+    let dir = tempfile::tempdir().unwrap();
+    let services = bootstrap(dir.path(), 3);
+    let sh = Shell(&services);
+    sh.ok("touch gateway; quorate node-check create gateway --command \"test -e $PWD/gateway\" --interval 300ms");
+    sh.ok("app G 'exec sleep 1000' HealthCheck='test -e gateway' LooksAlivePollInterval=200ms");
+    sh.ok("quorate group online G; quorate group set G NodeChecks=gateway");
+    let epoch = sh.json("quorate group show G")["epoch"].clone();
+    // One more than RestartThreshold.
+    for _ in 0..4 {
+        wait_for_results(&sh, "gateway", "Passing", 3);
+        sh.ok("rm gateway");
+        wait_for_results(&sh, "gateway", "Failing", 3);
+        sh.eventually("quorate group list | grep 'G *Pending'");
+        sh.ok("touch gateway");
+        sh.eventually("quorate group list | grep 'G *Online'");
+    }
+    wait_for_results(&sh, "gateway", "Passing", 3);
+    assert_eq!(sh.json("quorate group show G")["epoch"], epoch);
+}

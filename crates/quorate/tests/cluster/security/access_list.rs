@@ -159,7 +159,7 @@ fn unknown_account_is_refused() {
 fn grant_does_not_hold_where_its_id_has_another_name() {
     let Some(()) = lab::root_or_skip("act as other users") else { return };
     let (fixture, daemon) = (Fixture::new(), 1);
-    fixture.dev.json(&["access", "grant", &sid(1, daemon), "read"]);
+    fixture.dev.json(&["access", "grant", &sid(1, daemon), "full"]);
     fixture.wait_for_mode(0o666);
     assert!(fixture.run(daemon, ADA, &["node", "list"]).status.success());
     // What a grant on a node with other users would have noted.
@@ -168,4 +168,5 @@ fn grant_does_not_hold_where_its_id_has_another_name() {
     fixture.assert_denied(daemon, ADA, &["node", "list"], "may not read");
     fixture.dev.json(&["access", "grant", &sid(1, daemon), "read"]);
     assert!(fixture.run(daemon, ADA, &["node", "list"]).status.success());
+    assert!(!fixture.run(daemon, ADA, &["group", "create", "Inherited"]).status.success());
 }

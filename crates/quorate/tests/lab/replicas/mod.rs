@@ -7,6 +7,8 @@ mod configuration;
 mod data_and_access;
 mod operation;
 mod recovery;
+mod serving;
+mod users_database;
 
 use crate::fixture::Permit;
 use lab::replicated_database::{DEADLINE, ReplicatedDatabase};

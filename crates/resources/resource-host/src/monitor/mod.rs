@@ -1,9 +1,11 @@
 //! The resource monitor: runs one attempt of a resource from `open` to `close`. It calls the type's entry points one at
 //! a time, enforces their timeouts, runs health checks while the resource is online, and reports its state.
 
+mod calls;
 pub(crate) mod check_schedule;
 pub(crate) mod context_factory;
 pub(crate) mod controls;
+mod disk_work;
 pub(crate) mod maintenance;
 pub(crate) mod property_updates;
 mod record_cipher;
@@ -14,22 +16,22 @@ pub(crate) mod termination_record;
 pub(crate) mod terminations;
 
 use crate::host::migration::IncomingMigration;
-use crate::lease::timeout::{Deadline, timeout};
+use crate::lease::timeout::timeout;
 use crate::libraries::{AttemptLibrary, LibraryResource};
 use crate::network::addresses::AttemptAddresses;
 use crate::process::attempt::AttemptProcesses;
 use crate::services::{AttemptServices, StopMode};
 use crate::storage::checkpoints::{Checkpoints, RestoreError};
-use crate::storage::data_identity;
 use crate::storage::disks::AttemptDisks;
 use crate::storage::volume_flush::flush_shared_volumes;
+use crate::storage::{data_identity, data_probe};
 use check_schedule::{ReadDelay, next_check};
 use controls::ControlRequest;
 use maintenance::Maintenance;
 use model::Win32Code;
 use os::write_queue;
 use property_updates::{Properties, PropertyUpdates};
-use reporter::{AttemptReporter, Status, progress_interval};
+use reporter::{AttemptReporter, Status};
 use resource_types::context::process::Processes;
 use resource_types::{Call, Context, Failure, Reporter, ResourceType, Stream};
 use slow_wait::log_if_slow;
@@ -46,8 +48,6 @@ use tokio::time::{Instant, sleep_until};
 /// If the cleanup after a failure finishes within this time, the failure and the cleanup are sent as one report instead
 /// of two.
 const ONE_REPORT_GRACE: Duration = Duration::from_millis(50);
-/// Time allowed for a report to reach the cluster.
-const REPORT_MARGIN: Duration = Duration::from_secs(1);
 /// Time after SIGKILL at which a surviving process is logged.
 const UNKILLABLE_WARNING_DELAY: Duration = Duration::from_secs(5);
 
@@ -305,9 +305,11 @@ impl Monitor {
         self.reporter.report(Status::Online);
         self.stop_retry.note_online();
         let (checkpoints, reporter) = (Rc::clone(&self.checkpoints), Rc::clone(&self.reporter));
+        let (directory, processes) = (data_probe::directory_of(&self.context.start), Rc::clone(&self.processes));
         let interruption = tokio::select! {
             interruption = self.monitor_online(resource_type, is_recorded) => interruption,
             never = checkpoints.watch(&reporter) => match never {},
+            never = data_probe::watch(directory, &processes, &reporter) => match never {},
         };
         match interruption {
             CallError::Command(StopCommand::Stop) => match self.call(resource_type, EntryPoint::Offline).await {
@@ -461,57 +463,6 @@ impl Monitor {
         }
     }
 
-    /// Calls one entry point. A command or a timeout interrupts the call by dropping it.
-    async fn call(&mut self, resource_type: &mut dyn ResourceType, entry: EntryPoint<'_>) -> Result<(), CallError> {
-        self.apply_timeouts();
-        let start = &self.context.start;
-        let progress_timeout = if entry.is_pending() { duration(start.pending_timeout_ms) } else { None };
-        let deadlock_deadline = Deadline::after(duration(start.deadlock_timeout_ms));
-        let interval = progress_interval(progress_timeout);
-        let mut progress_deadline = Deadline::after(progress_timeout);
-        // The cluster enforces PendingTimeout too, counting from before `open`, but does not know the cause. A call
-        // with a known cause of delay therefore times out slightly earlier.
-        let is_counted = entry.is_pending() || entry == EntryPoint::Open;
-        let early_timeout =
-            duration(start.pending_timeout_ms).filter(|_| is_counted).map(|all| all - REPORT_MARGIN.min(all / 5));
-        let mut early_deadline = Deadline::after(early_timeout);
-        let mut reported_at: Option<Instant> = None;
-        // A progress report that the rate limit is holding back.
-        let mut report_due: Option<(Instant, u32)> = None;
-        let mut call = entry.invoke(resource_type, &self.context);
-        loop {
-            tokio::select! {
-                biased;
-                result = &mut call => return result.map_err(CallError::Failed),
-                command = next_command(&mut self.commands) => {
-                    // Stop has no effect on a resource that is already going offline.
-                    if entry != EntryPoint::Offline || command != StopCommand::Stop {
-                        return Err(CallError::Command(command));
-                    }
-                }
-                checkpoint = self.reporter.progressed(), if entry.is_pending() => {
-                    let now = Instant::now();
-                    (progress_deadline, early_deadline) = (Deadline::after(progress_timeout), Deadline::after(early_timeout));
-                    report_due = Some((reported_at.map_or(now, |last| last + interval), checkpoint));
-                }
-                () = sleep_until_or_never(report_due.map(|(due, _)| due)) => {
-                    if let Some((_, checkpoint)) = report_due.take() {
-                        self.reporter.report(Status::Progress { checkpoint });
-                        reported_at = Some(Instant::now());
-                    }
-                }
-                () = early_deadline.passed() => {
-                    early_deadline = Deadline::after(None);
-                    if self.context.wait_reason().is_some() {
-                        progress_deadline = Deadline::after(Some(Duration::ZERO));
-                    }
-                }
-                () = progress_deadline.passed() => return Err(timed_out(pending_timeout_failure(entry, start.pending_timeout_ms), &self.context)),
-                () = deadlock_deadline.passed() => return Err(timed_out(deadlock_timeout_failure(entry, start.deadlock_timeout_ms), &self.context)),
-            }
-        }
-    }
-
     /// Stops everything that belongs to the attempt, and closes the resource if it was opened.
     async fn finish(&mut self, resource_type: Option<&mut (dyn ResourceType + '_)>, terminate: bool) {
         let limit = self.context.start.call_timeout();
@@ -547,24 +498,6 @@ async fn report_gone(finishing: impl Future<Output = ()>, disks: &AttemptDisks, 
         () = disks.fenced_off() => reporter.report_fenced_off(),
     }
     finishing.await;
-}
-
-/// Builds a timeout error, and appends what the call was waiting for.
-fn timed_out(mut failure: Failure, context: &Context) -> CallError {
-    if let Some(reason) = context.wait_reason() {
-        failure.message.extend([": ", &reason]);
-    }
-    CallError::TimedOut(failure)
-}
-
-fn pending_timeout_failure(entry: EntryPoint, pending_timeout_ms: u32) -> Failure {
-    let message = format!("`{}` showed no progress for {pending_timeout_ms} ms (PendingTimeout)", entry.name());
-    Failure::new(Win32Code::ERROR_TIMEOUT, message)
-}
-
-fn deadlock_timeout_failure(entry: EntryPoint, deadlock_timeout_ms: u32) -> Failure {
-    let message = format!("`{}` did not return within {deadlock_timeout_ms} ms (DeadlockTimeout)", entry.name());
-    Failure::new(Win32Code::ERROR_RESOURCE_CALL_TIMED_OUT, message)
 }
 
 /// Waits for the next command. A closed channel means that the host is gone, and counts as `Terminate`.

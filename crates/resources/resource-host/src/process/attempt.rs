@@ -104,6 +104,10 @@ impl AttemptProcesses {
         }
     }
 
+    pub(crate) fn cgroup(&self) -> Option<Cgroup> {
+        self.cgroup.borrow().clone()
+    }
+
     pub(crate) fn set_priority(&self, priority: u32) {
         self.priority.set(Some(priority));
     }

@@ -99,7 +99,8 @@ fn exec_job(job: &[u8], output: &[OwnedFd; 2], parent: Pid) -> Result<Infallible
     die_with_parent(parent).map_err(at(ExecStep::Prepare))?;
     if job.identity.user.is_empty() {
         let words = Vec::from_iter([&job.program].into_iter().chain(&job.arguments).map_while(|word| word.to_str()));
-        trusted_program::check(&trusted_program::files(&words)).map_err(at(ExecStep::TrustProgram))?;
+        let files = trusted_program::files(&words).into_iter().chain(find_in_own_path(&job));
+        trusted_program::check(&Vec::from_iter(files)).map_err(at(ExecStep::TrustProgram))?;
     }
     let mut command = Command::new(&job.program);
     command.args(&job.arguments);
@@ -119,6 +120,14 @@ fn exec_job(job: &[u8], output: &[OwnedFd; 2], parent: Pid) -> Result<Infallible
     let lacks_interpreter =
         error.kind() == io::ErrorKind::NotFound && is_path(&job.program) && Path::new(&job.program).exists();
     Err((if lacks_interpreter { ExecStep::FindInterpreter } else { ExecStep::Run }, error))
+}
+
+/// Returns the program if the resource has a PATH of its own, which may name anybody's directory.
+fn find_in_own_path(job: &job::Job) -> Option<String> {
+    let (_, path) = job.environment.iter().rfind(|(name, _)| name == "PATH").filter(|_| !is_path(&job.program))?;
+    let found =
+        std::env::split_paths(path).map(|directory| directory.join(&job.program)).find(|file| file.is_file())?;
+    found.to_str().map(Into::into)
 }
 
 fn is_path(program: &OsStr) -> bool {

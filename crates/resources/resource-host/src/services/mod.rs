@@ -237,6 +237,13 @@ impl AttemptServices {
         self.is_oneshot.get()
     }
 
+    /// Returns the cgroups of the attempt's service and containers.
+    pub(crate) fn cgroups(&self) -> Vec<crate::process::cgroup::Cgroup> {
+        let service =
+            self.service_name.borrow().as_ref().and_then(|name| self.host.claimed.borrow().get(name).cloned()?);
+        self.groups.borrow().iter().map(|group| &group.held).chain(&service).map(HeldService::cgroup).collect()
+    }
+
     /// Takes over the cgroups into which a live migration was received.
     pub(crate) fn adopt_cgroups(&self, receiver: &AttemptServices) {
         self.groups.borrow_mut().extend(receiver.groups.take());

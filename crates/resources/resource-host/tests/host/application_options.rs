@@ -183,3 +183,23 @@ async fn network_name_becomes_the_host_name() {
     host.bring_online(Start { attempt: 2, ..start }).await;
     host.line("its group has no Network Name").await;
 }
+
+#[tokio::test(flavor = "current_thread")]
+async fn only_real_progress_extends_a_start() {
+    let node = Node::new();
+    let mut host = Host::start(&node).await;
+    let start = |number, step: &str| {
+        let done = node.file(&format!("done{number}")).display().to_string();
+        let line = format!("for i in $(seq 60); do {step}; sleep 0.1; done; touch {done}; exec sleep 1000");
+        let start = shell_command(number, &line, &[("HealthCheck", text(format!("test -e {done}")))]);
+        Start { pending_timeout_ms: 2_000, deadlock_timeout_ms: 4_000, ..start }
+    };
+    let message = start_and_expect_failure(&mut host, start(1, "echo request $i failed")).await;
+    assert!(message.contains("(PendingTimeout): its health check has not passed yet"), "{message}");
+    let writing = format!("head -c 1M /dev/zero >>{}/recovery; rm {0}/recovery", env!("CARGO_TARGET_TMPDIR"));
+    let steps = ["echo replayed $i of 60"].into_iter().chain(crate::support::cgroups_or_skip().map(|_| &*writing));
+    for (number, step) in (2..).zip(steps) {
+        host.send_start(start(number, step)).await;
+        assert_eq!(status(&host.outcome(number).await), "online", "{step}");
+    }
+}

@@ -249,3 +249,19 @@ async fn exclusive_oneshot_unit_is_not_offline_after_a_failed_stop() {
     let report = host.report(1).await;
     assert!(status(&report) == "failed" && report.message.contains("systemctl reset-failed web"), "{report:?}");
 }
+
+#[tokio::test(flavor = "current_thread")]
+async fn health_check_of_a_service_decides_online_and_failed() {
+    let node = Node::new();
+    let Some(systemd) = systemd(&node) else { return };
+    let mut host = Host::start_with_systemd(&node, &systemd.address).await;
+    host.lease_ms(3_600_000);
+    let properties =
+        [("ServiceName", text("web")), ("HealthCheck", text(format!("test -e {}", node.file("warm").display())))];
+    host.send_start(Start { looks_alive_ms: 20, ..start(1, 1, "Generic Service", &properties) }).await;
+    host.line("has not passed yet").await;
+    std::fs::write(node.file("warm"), "").unwrap();
+    assert_eq!(status(&host.report(1).await), "online");
+    std::fs::remove_file(node.file("warm")).unwrap();
+    assert!(host.report(1).await.message.starts_with("its health check failed"));
+}

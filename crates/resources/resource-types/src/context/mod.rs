@@ -12,12 +12,14 @@ pub mod process;
 pub mod resource_limit;
 pub mod shared_program;
 pub(crate) mod signal;
+pub mod start_progress;
 pub(crate) mod status_update;
 pub mod system_service;
 
 use crate::config_error::ConfigError;
 use address::Addresses;
 use disk::Disks;
+use start_progress::StartProgress;
 use status_update::StatusUpdate;
 
 use crate::{Call, Failure};
@@ -27,7 +29,7 @@ use probe::Probes;
 use process::{LineReceiver, Process, ProcessCommand, Processes, RunResult, Stream};
 use resource_schema::{NetworkNames, Start};
 use shared_program::{SharedProgram, SharedProgramSpec};
-use std::cell::{Cell, RefCell};
+use std::cell::RefCell;
 use std::path::{Path, PathBuf};
 use std::rc::{Rc, Weak};
 use std::time::Duration;
@@ -95,6 +97,7 @@ pub struct Context {
     reporter: Rc<dyn Reporter>,
     /// Owned by the pending [`Context::waiting`] call, so it disappears when that call ends.
     wait_reason: RefCell<Weak<String>>,
+    start_progress: StartProgress,
 }
 
 impl Context {
@@ -104,7 +107,8 @@ impl Context {
         capabilities: Capabilities,
         reporter: Rc<dyn Reporter>,
     ) -> Context {
-        Context { start, node, capabilities, reporter, wait_reason: RefCell::default() }
+        let start_progress = StartProgress::new(Rc::clone(&reporter));
+        Context { start, node, capabilities, reporter, wait_reason: RefCell::default(), start_progress }
     }
 
     /// Returns the resource's default working directory, under the node's state directory.
@@ -274,14 +278,7 @@ impl Context {
         })
     }
 
-    /// Like [`Context::log_lines`], but each line also counts as progress while `is_starting` is set.
-    pub fn log_lines_during_startup(&self, is_starting: Rc<Cell<bool>>) -> LineReceiver {
-        let reporter = Rc::clone(&self.reporter);
-        Rc::new(move |stream, line| {
-            if is_starting.get() {
-                reporter.progress();
-            }
-            reporter.log(stream, line);
-        })
+    pub fn start_progress(&self) -> StartProgress {
+        self.start_progress.clone()
     }
 }

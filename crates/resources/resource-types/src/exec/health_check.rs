@@ -1,18 +1,18 @@
 //! The HealthCheck property: `http://127.0.0.1:8080/health`, `tcp://127.0.0.1:5432`, or a command line. Also decides
 //! when a started process is up: once it has run for StartupTime and passes its check.
 
-use crate::Stopwatch;
 use crate::config_error::ConfigError;
 use crate::context::Context;
 use crate::context::probe::{ProbeError, ProbeTarget, QmpError};
 use crate::context::process::{Exit, Process, Stream};
 use crate::exec::command_line::CommandLineError;
 use crate::exec::short_command::CommandError;
+use crate::{Failure, Stopwatch};
 use http::Uri;
 use model::Value;
 use model::property::{self, Property};
 use resource_schema::Start;
-use resource_schema::health_properties::{HEALTH_CHECK, HEALTH_CHECK_TIMEOUT, STARTUP_TIME};
+use resource_schema::health_properties::{HEALTH_CHECK, HEALTH_CHECK_FAILED, HEALTH_CHECK_TIMEOUT, STARTUP_TIME};
 use resource_schema::types::virtual_machine::HEALTH_CHECK_GRACE;
 use std::cell::RefCell;
 use std::time::Duration;
@@ -40,6 +40,12 @@ pub(crate) enum CheckError {
     CommandLine(#[from] CommandLineError),
     #[error(transparent)]
     Command(#[from] CommandError),
+}
+
+impl From<CheckError> for Failure {
+    fn from(why: CheckError) -> Failure {
+        Failure::new(HEALTH_CHECK_FAILED, format!("its health check failed: {why}"))
+    }
 }
 
 /// The health check and startup settings of a resource.
@@ -107,8 +113,7 @@ impl Health {
         process: &mut dyn Process,
         run: impl AsyncFn(&str, Duration) -> Result<(), CheckError>,
     ) -> Result<(), Exit> {
-        let waited =
-            if self.has_check() { self.wait_until_healthy(context, process, run).await? } else { Duration::ZERO };
+        let waited = self.wait_until_healthy(context, async |pause| process.exited_within(pause).await, run).await?;
         // The check may have reached another process that holds the port or the data. In that case the new process is
         // about to exit.
         match self.startup.saturating_sub(waited) {
@@ -117,27 +122,32 @@ impl Health {
         }
     }
 
-    /// Waits until the check passes. Returns a lower bound on how long the process has been running.
-    async fn wait_until_healthy(
+    /// Waits until the check passes, or `ended_within` returns an end. Returns a lower bound on the time that has passed.
+    pub(crate) async fn wait_until_healthy<End>(
         &self,
         context: &Context,
-        process: &mut dyn Process,
+        mut ended_within: impl AsyncFnMut(Duration) -> Option<End>,
         run: impl AsyncFn(&str, Duration) -> Result<(), CheckError>,
-    ) -> Result<Duration, Exit> {
-        let (mut waited, mut pause, mut last_logged) = (Duration::ZERO, BACKOFF_MIN, String::new());
-        loop {
-            if let Some(exit) = process.exited_within(pause).await {
-                return Err(exit);
-            }
+    ) -> Result<Duration, End> {
+        let (mut waited, mut pause, mut reason) = (Duration::ZERO, BACKOFF_MIN, String::new());
+        while self.has_check() {
+            let round = async {
+                match ended_within(pause).await {
+                    Some(end) => Err(end),
+                    None => Ok(self.run_check(context, &run).await.err()),
+                }
+            };
+            let failed = if reason.is_empty() { round.await } else { context.waiting(reason.clone(), round).await };
             waited += pause;
-            let Err(error) = self.run_check(context, &run).await else { return Ok(waited) };
-            let why = error.to_string();
-            if last_logged != why {
-                context.log(Stream::Host, &format!("its health check has not passed yet: {why}"));
-                last_logged = why;
+            let Some(error) = failed? else { break };
+            let why = format!("its health check has not passed yet: {error}");
+            if reason != why {
+                context.log(Stream::Host, &why);
+                reason = why;
             }
             pause = (pause * 2).min(BACKOFF_MAX);
         }
+        Ok(waited)
     }
 }
 

@@ -9,6 +9,7 @@ pub(crate) mod output_tail;
 pub(crate) mod path_lookup;
 pub(crate) mod process_settings;
 pub(crate) mod short_command;
+pub(crate) mod start_output;
 pub(crate) mod user_path;
 
 /// The running executable, which is also the CLI.

@@ -12,6 +12,7 @@ use crate::exec::command_line::split_command_line;
 use crate::exec::health_check::{CheckError, Health};
 use crate::exec::output_tail::OutputTail;
 use crate::exec::short_command::{self, CommandError};
+use crate::exec::start_output::{self, Phase};
 use crate::{Call, Context, Failure, ResourceType};
 use model::Win32Code;
 use resource_schema::types::container::TERMINATE_DELAY;
@@ -130,9 +131,9 @@ impl Container {
         // An earlier incarnation may have left a container with this name. Usually there is none.
         let _ = self.run_engine(context, &["rm", "--force", &self.name], COMMAND_TIMEOUT).await;
         // Pulling an image can take long, so the engine's output counts as progress.
-        let is_starting = Rc::new(Cell::new(true));
+        let phase = Rc::new(Cell::new(Phase::Preparing));
         self.output_tail = OutputTail::default();
-        let lines = self.output_tail.record(context.log_lines_during_startup(Rc::clone(&is_starting)));
+        let lines = self.output_tail.record(start_output::log_lines(context, Rc::clone(&phase)));
         let variables = context.environment();
         let variables =
             variables.iter().map(|(name, _)| name.as_str()).filter(|name| !name.starts_with("QUORATE_PROPERTY_"));
@@ -160,9 +161,10 @@ impl Container {
         let mut process = context.start_process(command).await?;
         self.needs_removal = true;
         self.wait_until_running(context, process.as_mut(), group.as_ref()).await?;
+        phase.set(Phase::Starting);
         let check = async |line: &str, limit| self.run_check(context, line, limit).await;
         let up = self.health.wait_until_up(context, process.as_mut(), check).await;
-        is_starting.set(false);
+        phase.set(Phase::Running);
         if let Err(exit) = up {
             return Err(exit_failure(process.as_mut(), exit, &self.output_tail).await);
         }
@@ -240,7 +242,7 @@ impl Container {
         }
         let check = async |line: &str, limit| self.run_check(context, line, limit).await;
         let result = self.health.run_check(context, check).await;
-        result.map_err(|why| Failure::failed(format!("its health check failed: {why}")))
+        Ok(result?)
     }
 }
 

@@ -8,6 +8,7 @@ use crate::exec::health_check::{CheckError, Health};
 use crate::exec::output_tail::OutputTail;
 use crate::exec::process_settings::ProcessSettings;
 use crate::exec::short_command;
+use crate::exec::start_output::{self, Phase};
 use crate::{Call, Context, Failure, ResourceType};
 use model::Win32Code;
 use resource_schema::types::generic_application::{STOP_SIGNAL, TERMINATE_DELAY, TERMINATE_DELAY_MS};
@@ -41,14 +42,13 @@ impl GenericApplication {
     }
 
     async fn run(&mut self, context: &Context) -> Result<(), Failure> {
-        // While a slow application starts, its output counts as progress.
-        let is_starting = Rc::new(Cell::new(self.health.has_check()));
+        let phase = Rc::new(Cell::new(if self.health.has_check() { Phase::Starting } else { Phase::Running }));
         self.output_tail = OutputTail::default();
-        let lines = self.output_tail.record(context.log_lines_during_startup(Rc::clone(&is_starting)));
+        let lines = self.output_tail.record(start_output::log_lines(context, Rc::clone(&phase)));
         let mut process = context.start_process(self.settings.command(&self.argv, lines)).await?;
         let checker = async |line: &str, limit| run_check(context, &self.settings, line, limit).await;
         let up = self.health.wait_until_up(context, process.as_mut(), checker).await;
-        is_starting.set(false);
+        phase.set(Phase::Running);
         match up {
             Ok(()) => {
                 self.process = Some(process);
@@ -66,10 +66,7 @@ impl GenericApplication {
             return Err(exit_failure(process.as_mut(), exit, &self.output_tail).await);
         }
         let checker = async |line: &str, limit| run_check(context, &self.settings, line, limit).await;
-        self.health
-            .run_check(context, checker)
-            .await
-            .map_err(|why| Failure::failed(format!("its health check failed: {why}")))
+        Ok(self.health.run_check(context, checker).await?)
     }
 }
 
@@ -100,7 +97,7 @@ pub(crate) fn parse_stop_signal(text: &str) -> Result<Option<Signal>, ConfigErro
 }
 
 /// Runs the command of a health check with the application's own settings.
-async fn run_check(
+pub(super) async fn run_check(
     context: &Context,
     settings: &ProcessSettings,
     line: &str,

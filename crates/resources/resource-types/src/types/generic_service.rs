@@ -1,8 +1,11 @@
-//! `Generic Service`: a systemd service. It is online while systemd reports it as running, and fails when it exits by
-//! itself. While the resource exists, only the cluster can start the service, on every node.
+//! `Generic Service`: a systemd service. It is online while systemd reports it as running and it passes its health
+//! check, if it has one. While the resource exists, only the cluster can start the service, on every node.
 
+use super::generic_application::run_check;
 use crate::config_error::ConfigError;
 use crate::context::system_service::{RunningService, ServiceSpec};
+use crate::exec::health_check::Health;
+use crate::exec::process_settings::ProcessSettings;
 use crate::{Call, Context, Failure, ResourceType};
 use model::{Value, Win32Code};
 use resource_schema::types::generic_service::{ONESHOT, SERVICE_NAME, UNIT_TYPE, check_service_name};
@@ -17,6 +20,9 @@ struct GenericService {
     running: Option<Box<dyn RunningService>>,
     /// Whether a kill would leave something behind. `None` outside an attempt, where nothing was opened.
     needs_stop: Option<bool>,
+    health: Health,
+    /// For the command of the health check.
+    settings: ProcessSettings,
 }
 
 impl GenericService {
@@ -28,8 +34,13 @@ impl GenericService {
         }
         let running = context.services().start(ServiceSpec { name: name.to_owned(), variables }).await?;
         context.set_status(running.name());
-        self.running = Some(running);
-        Ok(())
+        let running = self.running.insert(running);
+        let exited_within = async |pause| {
+            context.processes().sleep(pause).await;
+            running.check().await.err()
+        };
+        let check = async |line: &str, limit| run_check(context, &self.settings, line, limit).await;
+        self.health.wait_until_healthy(context, exited_within, check).await.map(drop)
     }
 
     async fn stop(&self, context: &Context) -> Result<(), Failure> {
@@ -50,11 +61,11 @@ impl GenericService {
         Ok(())
     }
 
-    async fn check(&self) -> Result<(), Failure> {
-        match &self.running {
-            Some(running) => running.check().await,
-            None => Err(Failure::new(Win32Code::ERROR_RESOURCE_NOT_ONLINE, "the service was not started")),
-        }
+    async fn check(&self, context: &Context) -> Result<(), Failure> {
+        let not_started = || Failure::new(Win32Code::ERROR_RESOURCE_NOT_ONLINE, "the service was not started");
+        self.running.as_ref().ok_or_else(not_started)?.check().await?;
+        let check = async |line: &str, limit| run_check(context, &self.settings, line, limit).await;
+        Ok(self.health.run_check(context, check).await?)
     }
 }
 
@@ -78,6 +89,10 @@ impl ResourceType for GenericService {
             let name = context.start.text(SERVICE_NAME);
             self.needs_stop = Some(false);
             check_service_name(name).map_err(ConfigError::Name)?;
+            self.health = Health::read(&context.start)?;
+            if self.health.has_check() {
+                self.settings = ProcessSettings::read(context)?;
+            }
             let is_oneshot = context.services().inspect(name).await?;
             record_unit_type(context, is_oneshot).await;
             self.needs_stop = Some(is_oneshot || context.start.may_outlive_host());
@@ -104,8 +119,12 @@ impl ResourceType for GenericService {
         })
     }
 
-    fn looks_alive<'a>(&'a mut self, _context: &'a Context) -> Call<'a, Result<(), Failure>> {
-        Box::pin(self.check())
+    fn looks_alive<'a>(&'a mut self, context: &'a Context) -> Call<'a, Result<(), Failure>> {
+        Box::pin(self.check(context))
+    }
+
+    fn needs_looks_alive(&self) -> bool {
+        self.health.has_check()
     }
 
     fn close<'a>(&'a mut self, _context: &'a Context) -> Call<'a, ()> {

@@ -13,6 +13,7 @@ use resource_schema::types::postgresql::{
 };
 use std::cell::{Cell, RefCell};
 use std::rc::Rc;
+use std::task::{Poll, Waker};
 use std::time::Duration;
 
 const POLL_INTERVAL: Duration = Duration::from_millis(20);
@@ -33,6 +34,8 @@ struct Replica {
 struct SupervisorOutput {
     has_heartbeat: Cell<bool>,
     error: RefCell<Option<String>>,
+    /// Of the task that waits for a failure.
+    waker: RefCell<Option<Waker>>,
 }
 
 pub(crate) fn check_property(start: &Start, name: &str) -> Result<(), ConfigError> {
@@ -61,7 +64,10 @@ impl Replica {
         let command = ProcessCommand {
             environment: context.environment(),
             receive_line: Rc::new(move |stream, line| match (stream, line.strip_prefix(ERROR_PREFIX)) {
-                (Stream::Stdout, Some(error)) => drop(output.error.replace(Some(error.into()))),
+                (Stream::Stdout, Some(error)) => {
+                    output.error.replace(Some(error.into()));
+                    output.waker.take().into_iter().for_each(Waker::wake);
+                }
                 (Stream::Stdout, _) if line == HEARTBEAT_LINE => output.has_heartbeat.set(true),
                 _ => log(stream, line),
             }),
@@ -138,7 +144,16 @@ impl ResourceType for Replica {
     fn watch_failure<'a>(&'a mut self, _context: &'a Context) -> Option<Call<'a, Failure>> {
         let (supervisor, output) = (self.supervisor.as_mut()?, &self.output);
         Some(Box::pin(async move {
-            let exit = supervisor.exited().await;
+            // A supervisor whose disk hangs says its last words, and cannot exit.
+            let exit = std::future::poll_fn({
+                let mut exited = supervisor.exited();
+                move |cx| {
+                    output.waker.replace(Some(cx.waker().clone()));
+                    let has_failed = output.error.borrow().is_some();
+                    if has_failed { Poll::Ready(Exit::Status(1)) } else { exited.as_mut().poll(cx) }
+                }
+            });
+            let exit = exit.await;
             output.failure(supervisor.as_mut(), exit).await
         }))
     }

@@ -273,9 +273,7 @@ impl VirtualMachine {
         let check = async |line: &str, timeout| self.run_check(context, line, timeout).await;
         match self.health.after_grace(context, self.health.run_check(context, check).await) {
             // A restart would lose the memory of a guest that was paused during the check.
-            Err(why) if self.check_run_state(context).await? => {
-                Err(Failure::failed(format!("its health check failed: {why}")))
-            }
+            Err(why) if self.check_run_state(context).await? => Err(why.into()),
             _ => Ok(()),
         }
     }

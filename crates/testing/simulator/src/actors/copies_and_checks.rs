@@ -45,7 +45,7 @@ impl World {
         let node = self.random.pick(&self.computers.keys().copied().collect::<Vec<NodeId>>());
         let incarnation = self.computers[&node].service.as_ref()?.incarnation;
         let results = CHECKS.map(|check| (check.into(), self.random.chance(30).then(|| "it is down".into()))).into();
-        Some(MemberCommand::CheckResults(CheckResults { node, incarnation, results }))
+        Some(MemberCommand::CheckResults(CheckResults { node, incarnation, results, probed_after: None }))
     }
 }
 

@@ -260,12 +260,22 @@ fn powered_off_to_wire(node: NodeId, incarnation: Option<Incarnation>) -> Switch
 
 fn check_results_to_wire(report: &CheckResults) -> WireCheckResults {
     let results = report.results.iter().cloned().map(|(name, failure)| CheckResult { name, failure }).collect();
-    WireCheckResults { node: report.node.0, incarnation: report.incarnation.0, results }
+    WireCheckResults {
+        node: report.node.0,
+        incarnation: report.incarnation.0,
+        results,
+        probed_after: report.probed_after,
+    }
 }
 
 fn check_results_from_wire(report: WireCheckResults) -> CheckResults {
     let results = report.results.into_iter().map(|result| (result.name, result.failure)).collect();
-    CheckResults { node: NodeId(report.node), incarnation: Incarnation(report.incarnation), results }
+    CheckResults {
+        node: NodeId(report.node),
+        incarnation: Incarnation(report.incarnation),
+        results,
+        probed_after: report.probed_after,
+    }
 }
 
 fn hook_failure_to_wire(HookFailure { node, group, role, reason }: HookFailure) -> WireHookFailure {

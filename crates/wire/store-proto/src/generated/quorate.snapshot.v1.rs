@@ -205,6 +205,18 @@ pub struct CheckResult {
     pub failure: ::core::option::Option<::prost::alloc::string::String>,
     #[prost(uint64, tag = "3")]
     pub since_wall_ms: u64,
+    #[prost(message, optional, tag = "4")]
+    pub evidence: ::core::option::Option<CheckEvidence>,
+}
+/// Indexes of the log.
+#[derive(Clone, Copy, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct CheckEvidence {
+    #[prost(uint64, tag = "1")]
+    pub changed_at: u64,
+    #[prost(uint64, tag = "2")]
+    pub reported_at: u64,
+    #[prost(uint64, tag = "3")]
+    pub probed_after: u64,
 }
 /// An incarnation that was removed for its silence, and may still have frozen resources.
 #[derive(Clone, PartialEq, ::prost::Message)]

@@ -7,8 +7,8 @@ use super::{cluster_start, moves, wire};
 use crate::command::{adapters_from_wire, adapters_to_wire, fencing, missing_from_wire, missing_to_wire};
 use crate::replica;
 use cluster_state::runtime::{
-    CheckResult, Durations, GroupRuntime, HandOverLease, Hold, LastMove, LeftoverCause, LeftoverWait, NodeRuntime,
-    Recovery, RemovedIncarnation, ResourceRuntime, RestartStage,
+    CheckResult, Durations, Evidence, GroupRuntime, HandOverLease, Hold, LastMove, LeftoverCause, LeftoverWait,
+    NodeRuntime, Recovery, RemovedIncarnation, ResourceRuntime, RestartStage,
 };
 use model::fold::{Folded, fold};
 use model::{
@@ -119,11 +119,26 @@ fn leftover_wait_from_wire(wait: wire::Remains) -> LeftoverWait {
 }
 
 fn check_result_to_wire((name, result): (&Folded, &CheckResult)) -> wire::CheckResult {
-    wire::CheckResult { name: name.as_str().into(), failure: result.failure.clone(), since_wall_ms: result.since.0 }
+    let evidence = result.evidence.map(|Evidence { changed_at, reported_at, probed_after }| wire::CheckEvidence {
+        changed_at,
+        reported_at,
+        probed_after,
+    });
+    wire::CheckResult {
+        name: name.as_str().into(),
+        failure: result.failure.clone(),
+        since_wall_ms: result.since.0,
+        evidence,
+    }
 }
 
 fn check_result_from_wire(result: wire::CheckResult) -> (Folded, CheckResult) {
-    (fold(&result.name), CheckResult { failure: result.failure, since: WallTime(result.since_wall_ms) })
+    let evidence = result.evidence.map(|wire::CheckEvidence { changed_at, reported_at, probed_after }| Evidence {
+        changed_at,
+        reported_at,
+        probed_after,
+    });
+    (fold(&result.name), CheckResult { failure: result.failure, since: WallTime(result.since_wall_ms), evidence })
 }
 
 fn removed_to_wire(removed: &RemovedIncarnation) -> wire::RemovedIncarnation {

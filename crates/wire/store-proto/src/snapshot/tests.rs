@@ -103,7 +103,18 @@ fn add_nodes(runtime: &mut Runtime) {
         check_results: [("proxy", None), ("uplink", Some("it is down".into()))]
             .into_iter()
             .map(|(name, failure)| {
-                (model::fold::fold(name), cluster_state::runtime::CheckResult { failure, since: WallTime(5) })
+                (
+                    model::fold::fold(name),
+                    cluster_state::runtime::CheckResult {
+                        evidence: failure.as_ref().map(|_| cluster_state::runtime::Evidence {
+                            changed_at: 1,
+                            reported_at: 3,
+                            probed_after: 2,
+                        }),
+                        failure,
+                        since: WallTime(5),
+                    },
+                )
             })
             .collect(),
         state: NodeState::Paused,

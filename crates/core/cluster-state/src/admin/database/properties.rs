@@ -12,6 +12,7 @@ use api::keys::{self, Object};
 use model::property::{self, Access, Property};
 use model::security::{Descriptor, access};
 use model::{Refused, ResourceId, ResourceState, Value, Win32Code, message, near_name};
+use resource_schema::data_in_use::DATA_IN_USE;
 use resource_schema::ocf::{AgentName, RELOADABLE, can_reload};
 
 /// Common resource properties that the host reads when an attempt starts. A change takes effect at the next start.
@@ -110,10 +111,17 @@ impl State {
         }
         let next = || self.suggest_properties(object, PropertyScope::Private);
         match self.property_row(object, PropertyScope::Private, name) {
+            Some(row) if self.is_first_data_record(object, row, value) => Ok(row.name.into()),
             Some(row) => check_row(row, value, next).map(|()| row.name.into()),
             // A user-defined property may have any type.
             None => Ok(name.into()),
         }
+    }
+
+    /// A restore gives a resource that it creates again the record of its data. That only forbids starts.
+    fn is_first_data_record(&self, object: &Object, row: &Property, value: Option<&Value>) -> bool {
+        matches!((object, value), (Object::Resource(id), Some(Value::MultiSz(_)))
+            if row.name == DATA_IN_USE.name && self.recorded_list(*id, row.name).is_empty())
     }
 
     /// Returns the properties that the object's kind (common) or type (private) defines.

@@ -26,6 +26,9 @@ impl Apply<'_> {
         };
         let choice = self.state.plan_among_connected(group, PlacementTrigger::Request);
         let Some(to) = choice.node.filter(|to| self.state.target_health(group, *to) < health) else { return false };
+        if matches!(problem, HealthProblem::Check { .. }) && !self.state.is_proven_healthier(group, to) {
+            return false;
+        }
         let (level, rule, why) = match self.state.restart_that_moves(group) {
             Some(why) => (Level::Information, "policies 33.9", why),
             None => {

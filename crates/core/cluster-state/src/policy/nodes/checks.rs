@@ -5,7 +5,7 @@ use crate::command::CheckResults;
 use crate::config::truncate;
 use crate::outcome::{Level, Reply};
 use crate::policy::events::name_of_node;
-use crate::runtime::CheckResult;
+use crate::runtime::{CheckResult, Evidence};
 use crate::state::State;
 use api::node_check::{NODE_CHECKS, NodeCheck, REASON_CHARS_MAX};
 use model::fold::Probe;
@@ -22,7 +22,17 @@ impl Apply<'_> {
         let (mut recovered, mut worsened): (Vec<GroupId>, Vec<GroupId>) = Default::default();
         for (name, failure) in &report.results {
             let was_failing = self.state.check_result(node, name).map(|result| result.failure.is_some());
-            if was_failing == Some(failure.is_some()) || !self.state.has_node_check(name) {
+            let index = self.state.index;
+            let evidence = report.probed_after.map(|probed_after| Evidence {
+                changed_at: index,
+                reported_at: index,
+                probed_after,
+            });
+            if was_failing == Some(failure.is_some()) {
+                evidence.into_iter().for_each(|evidence| self.confirm_check_result(node, name, evidence));
+                continue;
+            }
+            if !self.state.has_node_check(name) {
                 continue;
             }
             let failure = failure.as_deref().map(|why| truncate(why, REASON_CHARS_MAX));
@@ -36,7 +46,7 @@ impl Apply<'_> {
                 self.dirty.extend(self.state.config.required_templates(group));
                 if failure.is_none() { &mut recovered } else { &mut worsened }.extend(affected);
             }
-            let result = CheckResult { failure, since: self.state.wall };
+            let result = CheckResult { failure, since: self.state.wall, evidence };
             self.store_check_result(node, name, result);
         }
         self.fail_back_to_recovered(node, recovered);

@@ -1,7 +1,8 @@
 //! Policies for nodes: join, failure, pause, eviction, drain, resume, quarantine and service hand-over.
 
 pub(crate) mod address_only;
-pub(crate) mod checks;
+pub(crate) mod check_evidence;
+mod checks;
 pub(crate) mod drain;
 pub(crate) mod hand_over;
 mod host;

@@ -123,6 +123,7 @@ impl State {
             Obstacle::FarBehind => message!(IsFarBehind),
             Obstacle::Lagging => message!(ReplayLags),
             Obstacle::BehindClosedReplica(node) => message!(IsBehindClosedReplica { node: self.node_list([node]) }),
+            Obstacle::Faulty => message!(HasFaultyReplica),
             Obstacle::CopiesStarting => message!(WaitsForCopiesToStart),
             Obstacle::NoScore => message!(HasNoScore),
             Obstacle::PromotionFailed => message!(FailedToPromote),

@@ -1,7 +1,7 @@
 //! The state of each replica, for `status`, `explain` and the metrics.
 
 use crate::state::State;
-use model::{NodeId, ResourceId, ResourceState};
+use model::{GroupId, NodeId, ResourceId, ResourceState};
 use replication::Record;
 use replication::streaming::{self, Status};
 use std::collections::BTreeSet;
@@ -98,7 +98,8 @@ impl State {
             (Status::Starting | Status::Demoted { .. }, _) if is_stopping => (None, "stopping".into()),
             (Status::Starting | Status::Demoted { .. }, _) => (None, "starting".into()),
         };
-        let problems = problem.into_iter().chain(problems_of_record(record, state.node.0));
+        let fault = record.fault(state.node.0).map(|fault| fault.to_string());
+        let problems = fault.into_iter().chain(problem).chain(problems_of_record(record, state.node.0));
         let problem = problems.reduce(|all, next| format!("{all}; {next}"));
         ReplicaState { timeline, lag_bytes, activity, problem, ..state }
     }
@@ -107,6 +108,17 @@ impl State {
     pub fn is_replica_in_maintenance(&self, copy: ResourceId) -> bool {
         let roles = self.config.resource(copy).copy_of.into_iter().flat_map(|original| self.primary_roles(original));
         roles.chain([copy]).any(|id| self.ignores_failures(id))
+    }
+
+    /// Returns the group that has the primary role of a replicated resource.
+    pub fn primary_group(&self, original: ResourceId) -> Option<GroupId> {
+        self.primary_roles(original).next().map(|role| self.config.resource(role).group)
+    }
+
+    /// Returns why the clients of a group with a primary role get no commit, although it is online.
+    pub fn outage(&self, group: GroupId) -> Option<streaming::Fault> {
+        let original = self.role_target(group).filter(|original| self.primary_group(*original) == Some(group))?;
+        if let Record::Streaming(record) = &*self.replication(original)? { record.outage() } else { None }
     }
 
     /// Returns whether the primary role of a replicated resource is on its way to another node.

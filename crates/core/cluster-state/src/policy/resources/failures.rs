@@ -32,6 +32,8 @@ pub(crate) enum RecoveryMode {
     Deferred,
     /// A start has failed, and StartFailureIsFatal is set (policies 5.20).
     WithoutRestart,
+    /// A start has timed out, and the group fails over if it can (policies 5.21).
+    Overdue,
 }
 
 /// Whether a group may fail over now: the chosen node, or the obstacle as the end of a sentence.
@@ -62,13 +64,13 @@ impl Apply<'_> {
     /// Handles the failure of an online or pending resource. Its leftovers are terminated, reconciliation stops the
     /// dependents that need it, and recovery runs if it should be online (policies 5).
     pub(crate) fn resource_failed(&mut self, id: ResourceId, failure: ObservedFailure) {
-        let is_fatal = self.state.resource(id).state == ResourceState::OnlinePending
-            && self.state.config.resource(id).start_failure_is_fatal;
+        let was_starting = self.state.resource(id).state == ResourceState::OnlinePending;
         self.mark_failed(id, &failure);
-        let mode = match is_fatal {
+        let mode = match was_starting {
             _ if self.state.ignores_failures(id) => RecoveryMode::Deferred,
-            true => RecoveryMode::WithoutRestart,
-            false => RecoveryMode::Usual,
+            true if self.state.config.resource(id).start_failure_is_fatal => RecoveryMode::WithoutRestart,
+            true if self.state.has_timed_out(id) && self.state.has_default_recovery(id) => RecoveryMode::Overdue,
+            _ => RecoveryMode::Usual,
         };
         self.recover(id, &failure, mode);
     }
@@ -95,11 +97,19 @@ impl Apply<'_> {
             return;
         }
         let is_retry = self.state.resource(id).retry_count() > 0 && self.state.uses_backoff(&config);
-        let skips_restarts = mode == RecoveryMode::WithoutRestart || is_retry && !self.state.has_restart_limit(id);
         if !is_retry {
             self.forget_earlier_incident(&config);
         }
         let failover = self.state.check_failover(config.group);
+        let may_leave = config.restart_action != recovery::RESTART_NO_NOTIFY && failover.obstacle.is_none();
+        let is_overdue = mode == RecoveryMode::Overdue && may_leave;
+        let is_done_here = is_overdue || is_retry && !self.state.has_restart_limit(id);
+        let skips_restarts =
+            mode == RecoveryMode::WithoutRestart || is_done_here && !self.state.is_unserving_everywhere(&config);
+        let config = ResourceConfig {
+            restart_threshold: self.state.restart_threshold(&config),
+            ..ResourceConfig::clone(&config)
+        };
         let plan = recovery::plan_recovery(Failure {
             resource: &config,
             restarts: &self.state.resource(id).restarts,
@@ -115,7 +125,14 @@ impl Apply<'_> {
             RecoveryAction::FailOver { .. } if is_retry && !group.failed_on.is_empty() => {
                 self.stay_failed(&config, failover, &what)
             }
-            RecoveryAction::FailOver { paused } => self.fail_over(&config, paused, failover.choice, &what),
+            RecoveryAction::FailOver { paused } => {
+                let why = match paused {
+                    true => message!(NothingStartsOnPausedNode),
+                    false if is_overdue => message!(ItsStartTookTooLong),
+                    false => self.state.restarts_exhausted(&config),
+                };
+                self.fail_over(&config, why, failover.choice, &what);
+            }
             RecoveryAction::Stay => self.stay_failed(&config, failover, &what),
         }
     }
@@ -159,7 +176,7 @@ impl Apply<'_> {
     }
 
     /// Counts a failover and starts moving the group (policies 5.3 and 6).
-    fn fail_over(&mut self, config: &ResourceConfig, paused: bool, choice: Placement, what: &Message) {
+    fn fail_over(&mut self, config: &ResourceConfig, why: Message, choice: Placement, what: &Message) {
         let to = choice.node.expect("a failover is planned only with a node to go to");
         let now = self.state.time;
         let window_ms = recovery::failover_window_ms(self.state.config.group(config.group));
@@ -171,7 +188,6 @@ impl Apply<'_> {
             }
         });
         let (group, target) = (name_of_group(self.state, config.group), name_of_node(self.state, to));
-        let why = if paused { message!(NothingStartsOnPausedNode) } else { self.state.restarts_exhausted(config) };
         let text = message!(ResourceFailsOver { what, why, group, target });
         self.record_resource(Level::Warning, config.id, "policies 5.3", text, choice.refused);
         self.leave_after_failure(config, to);

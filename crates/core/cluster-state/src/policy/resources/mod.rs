@@ -14,3 +14,4 @@ pub mod recovery;
 pub(crate) mod reports;
 pub(crate) mod requests;
 mod retries;
+mod unserving;

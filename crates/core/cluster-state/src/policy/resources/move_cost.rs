@@ -50,7 +50,9 @@ impl State {
                 _ => MoveCost::Free,
             }
         };
-        moved.iter().map(cost).max().unwrap_or(MoveCost::Free)
+        // What serves on no node waits for something else, and would only go round until that is back.
+        let least = if self.is_unserving(failed.id) { MoveCost::Providers } else { MoveCost::Free };
+        moved.iter().map(cost).fold(least, MoveCost::max)
     }
 
     /// Returns whether a move of the group would stop an application.

@@ -238,7 +238,7 @@ impl State {
             .collect()
     }
 
-    fn is_any_set(&self, object: &Object, names: &[&str]) -> bool {
+    pub(super) fn is_any_set(&self, object: &Object, names: &[&str]) -> bool {
         self.hive.key(&object.path()).is_some_and(|key| names.iter().any(|name| key.value(name).is_some()))
     }
 }

@@ -66,6 +66,11 @@ fn report(
             report.details.lagging =
                 nodes.iter().map(|name| world.node(name).map(|id| id.0)).collect::<Result<_, _>>()?;
         }
+        ("resigns", status) => {
+            *status = Status::Demoted { term: record.term };
+            report.details.health.fault = Some(replication::streaming::Fault::Unreachable);
+        }
+        ("hangs", _) => report.details.health.fault = Some(replication::streaming::Fault::DiskHangs),
         ("rewinds", status) => *status = Status::Rewinding { percent: 0 },
         ("copies", status) => *status = Status::Copying { percent: 0 },
         _ => return Err(CaseError(format!("the replica cannot do that: {verb}"))),

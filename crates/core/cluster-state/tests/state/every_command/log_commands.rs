@@ -70,7 +70,7 @@ impl Generator<'_> {
             1 => WitnessLatency { ms: self.number() },
             3 => Rejoin(Rejoin { node, incarnation, generation, version, pid: 1 }),
             1 => Thawed(Thawed { node, incarnation, number: number.into(), frozen_ms: self.number().into() }),
-            5 => CheckResults(CheckResults { node, incarnation, results: self.some(Self::check_result) }),
+            5 => CheckResults(CheckResults { node, incarnation, probed_after: Some(incarnation.0 % 64), results: self.some(Self::check_result) }),
             1 => HookFailed(HookFailure { node, group: self.group_id(), role: "active".into(), reason: self.text() }),
             10 => Replica(self.replica_command()),
             4 => Host(self.host_report(node, incarnation)),

@@ -78,6 +78,7 @@ impl Run {
                 let Some(incarnation) = self.world.state.active_incarnation(NodeId(*node)) else { return };
                 let results = vec![(check.to_string(), fails.then(|| "down".into()))];
                 self.world.apply(MemberCommand::CheckResults(CheckResults {
+                    probed_after: None,
                     node: NodeId(*node),
                     incarnation,
                     results,

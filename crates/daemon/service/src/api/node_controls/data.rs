@@ -16,9 +16,18 @@ pub(super) async fn identify(input: &[u8]) -> Answer {
 }
 
 pub(super) async fn has_unlogged_rows(api: &ClientApi, state: &State, input: &[u8]) -> Answer {
-    let start = state.resolve_resource(text(input)?).ok().and_then(|id| state.next_start_spec(id));
-    let data = data_directory(&start.ok_or(Win32Code::ERROR_RESOURCE_NOT_FOUND)?, &api.settings.node_name);
+    let data = replica_directory(api, state, input)?;
     read(move || Ok(vec![postgresql::has_unlogged_rows(&data)?.into()])).await
+}
+
+pub(super) async fn list_slots(api: &ClientApi, state: &State, input: &[u8]) -> Answer {
+    let data = replica_directory(api, state, input)?;
+    read(move || Ok(postgresql::user_slot_names(&data)?.join("\n").into())).await
+}
+
+fn replica_directory(api: &ClientApi, state: &State, input: &[u8]) -> Result<PathBuf, Win32Code> {
+    let start = state.resolve_resource(text(input)?).ok().and_then(|id| state.next_start_spec(id));
+    Ok(data_directory(&start.ok_or(Win32Code::ERROR_RESOURCE_NOT_FOUND)?, &api.settings.node_name))
 }
 
 fn text(input: &[u8]) -> Result<&str, Win32Code> {

@@ -31,6 +31,7 @@ pub(super) enum Handler {
     ResolvePath,
     IdentifyData,
     UnloggedRows,
+    Slots,
     MachineNeeds,
     ResetImages(ResourceId),
     ReleaseLease(ResourceId),
@@ -69,6 +70,7 @@ pub(super) fn handler(state: &State, request: &ControlResourceRequest) -> Option
         (PHYSICAL_DISK, disk_controls::RESOLVE_PATH) => Some(Handler::ResolvePath),
         (APPLICATION, disk_controls::IDENTIFY_DATA) => Some(Handler::IdentifyData),
         (REPLICA, disk_controls::HAS_UNLOGGED_ROWS) => Some(Handler::UnloggedRows),
+        (REPLICA, disk_controls::LIST_SLOTS) => Some(Handler::Slots),
         (VIRTUAL_MACHINE, disk_controls::CHECK_MACHINE_NEEDS) => Some(Handler::MachineNeeds),
         (APPLICATION | SCRIPT, code::VALIDATE_PATH) => Some(Handler::File),
         (APPLICATION, code::GET_UPDATE_OUTPUT) => Some(Handler::UpdateOutput),
@@ -98,6 +100,7 @@ impl Handler {
             Handler::ResolvePath => disk_use::resolve_path(input).await,
             Handler::IdentifyData => data::identify(input).await,
             Handler::UnloggedRows => data::has_unlogged_rows(api, state, input).await,
+            Handler::Slots => data::list_slots(api, state, input).await,
             Handler::MachineNeeds => {
                 crate::validate::machine_needs::check(api).await;
                 Ok(Vec::new())

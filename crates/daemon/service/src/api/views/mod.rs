@@ -17,6 +17,7 @@ use model::hive::Key;
 use model::{GroupSetId, NodeId, NodeState, Requester, ResourceId, WallTime};
 use proto::answer::object_kind_to_wire;
 use proto::client as wire;
+use resource_schema::data_in_use::{DATA_IN_USE, DATA_IS_FULL, DATA_IS_UNUSABLE};
 
 /// Node-local information that is not part of the published state.
 pub struct LocalInfo<'a> {
@@ -105,6 +106,8 @@ pub fn node(published: &PublishedState, id: NodeId, local: &LocalInfo<'_>) -> wi
 pub fn group(state: &State, group: &GroupConfig, causes: &GroupCauses) -> wire::GroupView {
     let runtime = state.group_runtime(group.id);
     let (owner, config) = (runtime.map(|runtime| runtime.owner), state.config());
+    let outage = outage(state, group);
+    let unwell = outage.is_some() || group.resources.iter().any(|resource| is_unhealthy(state, *resource));
     wire::GroupView {
         id: group.id.to_string(),
         name: group.name.clone(),
@@ -123,7 +126,7 @@ pub fn group(state: &State, group: &GroupConfig, causes: &GroupCauses) -> wire::
         failback: state.describe_failback(group.id).map(|text| text.to_string()).unwrap_or_default(),
         url: state.private_text(group.id, "Url"),
         failover_count: runtime.map_or(0, |runtime| runtime.failovers.len() as u32),
-        reason: state.group_cause(group.id, causes),
+        reason: outage.unwrap_or_else(|| state.group_cause(group.id, causes)),
         core: group.core,
         drained_from: runtime
             .and_then(|runtime| runtime.drained_from)
@@ -138,7 +141,7 @@ pub fn group(state: &State, group: &GroupConfig, causes: &GroupCauses) -> wire::
         failovers_left: Some(attempts_left(state.failovers_left(group.id))),
         recovering: state.is_recovering(group.id),
         locked_since: since(state.locked_since(group.id)),
-        unwell: group.resources.iter().any(|resource| is_unhealthy(state, *resource)),
+        unwell,
         maintenance: group.resources.iter().any(|id| config.resources.get(id).is_some_and(|it| it.in_maintenance)),
         without_volume: state
             .nodes_without_volume(group.id)
@@ -146,6 +149,18 @@ pub fn group(state: &State, group: &GroupConfig, causes: &GroupCauses) -> wire::
             .map(|(node, why)| wire::MissingNode { node: node_name(state, node), reason: why.into() })
             .collect(),
     }
+}
+
+/// Returns why a group does not serve its clients, although its resources are online.
+fn outage(state: &State, group: &GroupConfig) -> Option<String> {
+    let of_data = group.resources.iter().find_map(|id| {
+        let runtime = state.resource_runtime(*id).filter(|it| it.state == model::ResourceState::Online)?;
+        let is_about_data = [DATA_IS_FULL, DATA_IS_UNUSABLE].contains(&model::Win32Code(runtime.status_code))
+            && !state.recorded_list(*id, DATA_IN_USE.name).is_empty();
+        let why = runtime.status_text.as_ref().filter(|_| is_about_data)?;
+        Some(format!("\"{}\" cannot write: {why}.", resource_name(state, *id)))
+    });
+    of_data.or_else(|| Some(format!("The primary takes no commits: {}.", state.outage(group.id)?)))
 }
 
 fn is_unhealthy(state: &State, resource: ResourceId) -> bool {

@@ -103,9 +103,7 @@ impl Observer {
         self.show(context, problem.map(warning).or_else(|| self.deviation.clone()));
         match health {
             // The machine may have been paused, or libvirt stopped, while the check ran.
-            Err(why) if virsh.state(uuid).await.is_ok_and(|state| state == DomainState::Running) => {
-                Err(Failure::failed(format!("its health check failed: {why}")))
-            }
+            Err(why) if virsh.state(uuid).await.is_ok_and(|state| state == DomainState::Running) => Err(why.into()),
             _ => Ok(()),
         }
     }

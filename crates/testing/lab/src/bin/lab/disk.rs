@@ -21,7 +21,7 @@ enum Freeze {
     Thaw,
 }
 
-/// Executes one command per line (`well`, `full`, `slow`, `hangs`) until EOF on stdin. Replies to each with `done` or
+/// Executes one command per line (`well`, `full`, `read-only`, `slow`, `hangs`) until EOF on stdin. Replies to each with `done` or
 /// an error message.
 pub fn supervise(image: &str, mount_point: &str) -> io::Result<()> {
     let mount_point = Path::new(mount_point);
@@ -48,6 +48,8 @@ fn serve(command: &str, mount_point: &Path, commands: &Receiver<String>) -> Opti
     let result = restore(mount_point).and_then(|()| match command {
         "well" => Ok(()),
         "full" => fill(mount_point),
+        // A plain remount fails while files are open. Only a new mount undoes this.
+        "read-only" => run("mount", &["-o".as_ref(), "remount,abort".as_ref(), mount_point.as_os_str()]),
         "slow" | "hangs" => freeze(Freeze::Freeze, mount_point),
         _ => Err(io::Error::other(format!("{command} is no state of a disk"))),
     });
@@ -95,7 +97,9 @@ fn restore(mount_point: &Path) -> io::Result<()> {
     // Fails if the file system is not frozen.
     let _ = freeze(Freeze::Thaw, mount_point);
     match fs::remove_file(mount_point.join("filler")) {
-        Err(error) if error.kind() != io::ErrorKind::NotFound => Err(error),
+        Err(error) if !matches!(error.kind(), io::ErrorKind::NotFound | io::ErrorKind::ReadOnlyFilesystem) => {
+            Err(error)
+        }
         _ => Ok(()),
     }
 }

@@ -137,7 +137,12 @@ fn fencing_command() -> impl Strategy<Value = MemberCommand> {
 fn check_results() -> impl Strategy<Value = MemberCommand> {
     (node_id(), incarnation(), vec((text(), proptest::option::of(text())), 0..3)).prop_map(
         |(node, incarnation, results)| {
-            MemberCommand::CheckResults(cluster_state::command::CheckResults { node, incarnation, results })
+            MemberCommand::CheckResults(cluster_state::command::CheckResults {
+                node,
+                incarnation,
+                probed_after: Some(7),
+                results,
+            })
         },
     )
 }
