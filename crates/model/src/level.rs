@@ -46,6 +46,12 @@ pub enum Feature {
     SingleTakeover,
     /// A move for a check or a probe needs evidence that it helps (policies 5.21, 32.13, 35.16).
     Evidence,
+    /// A group with an online resource is not Offline (policies 27.3).
+    ServingProviders,
+    /// Warnings, errors and failovers outlast other events.
+    EventArchive,
+    /// The properties of a task, and consents such as GiveUpData, need no restart.
+    LiveChanges,
 }
 
 /// Name of the validation check for what an upgrade changes.
@@ -71,7 +77,10 @@ impl Version {
             | Feature::TaskZones
             | Feature::KeyExposure
             | Feature::SingleTakeover
-            | Feature::Evidence => self.level >= 5,
+            | Feature::Evidence
+            | Feature::ServingProviders
+            | Feature::EventArchive
+            | Feature::LiveChanges => self.level >= 5,
         }
     }
 

@@ -20,6 +20,7 @@ mod man_pages;
 mod nfs_clients;
 mod outcome;
 mod output;
+mod probation;
 mod render;
 mod routes;
 mod serve;

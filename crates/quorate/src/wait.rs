@@ -364,12 +364,12 @@ fn timed_out(refusal: model::Refusal, kind: &str, name: &str, verb: &str) -> Fai
 }
 
 /// Progress indicator: a spinner on a terminal, a single line otherwise, and nothing with JSON output.
-struct Progress {
+pub(crate) struct Progress {
     bar: Option<ProgressBar>,
 }
 
 impl Progress {
-    fn start(session: &Session<'_>, sentence: &str) -> Progress {
+    pub(crate) fn start(session: &Session<'_>, sentence: &str) -> Progress {
         if session.output.is_json() {
             return Progress { bar: None };
         }
@@ -389,7 +389,7 @@ impl Progress {
         }
     }
 
-    fn finish(&self) {
+    pub(crate) fn finish(&self) {
         if let Some(bar) = &self.bar {
             bar.finish_and_clear();
         }

@@ -61,6 +61,7 @@ interface ChangedValueView {
     after: any;
     before: any;
     name: string;
+    text: string;
 }
 
 interface CheckResultView {
@@ -237,11 +238,13 @@ interface GroupDetailView {
     persistent_state: number;
     preferred_owners: Array<string>;
     priority: number;
+    probation_ms: number;
     reason: string | null;
     resource_details: Array<ResourceView>;
     resources: Array<string>;
     state: string;
     status_information: number;
+    to_restart: Array<string>;
     type_name: string;
     url?: string | null;
     waiting?: string | null;
@@ -282,10 +285,12 @@ interface GroupView {
     persistent_state: number;
     preferred_owners: Array<string>;
     priority: number;
+    probation_ms: number;
     reason: string | null;
     resources: Array<string>;
     state: string;
     status_information: number;
+    to_restart: Array<string>;
     type_name: string;
     url?: string | null;
     waiting?: string | null;
@@ -650,6 +655,7 @@ interface VolumeView {
 }
 
 interface WitnessView {
+    failure: string | null;
     place: string;
     resource: string;
     votes: boolean;

@@ -46,6 +46,8 @@ interface Field {
     fallback?: string | number;
     isRequired?: boolean;
     isPositional?: boolean;
+    /** The text can be loaded from a file. */
+    isFile?: boolean;
     /** An empty value is sent instead of being left out. */
     mayBeEmpty?: boolean;
     /** The placeholder in the command's help, such as NODE. */

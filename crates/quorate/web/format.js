@@ -1,6 +1,6 @@
 // Formatting of states, times and values.
 
-import { isStateStale } from './state.js';
+import { isStateStale, outage } from './state.js';
 import { h } from './vendor/preact.js';
 
 /** The tone of a state, which gives it a colour and a sign. @type {Record<string, string>} */
@@ -40,6 +40,9 @@ export const badge = name => h('span', { class: `state ${tone(name)}` }, name);
 
 /** The state of a group or resource. A stale state is shown in the past tense. @param {string} name */
 export const workloadBadge = name => (isStateStale() ? h('span', { class: 'state off' }, `was ${name}`) : badge(name));
+
+/** The state of a node. A service without quorum still knows which nodes answer. @param {string} name */
+export const nodeBadge = name => (outage ? workloadBadge(name) : badge(name));
 
 /**
  * One line for all nodes with the same state and reason.

@@ -35,10 +35,11 @@ class Cluster {
 }
 
 export let cluster = new Cluster();
-/** Why the service does not answer, and since when. @type {{ why: string, since: Date } | null} */
+/** Why the service does not answer, and when it last has. @type {{ why: string, since: Date } | null} */
 export let outage = null;
 /** The state that arrives after a reconnect. It replaces `cluster` once complete, so the page is never empty. */
 let incoming = cluster;
+let lastAnswer = new Date();
 
 /** @type {() => void} */
 let changed = () => {};
@@ -54,7 +55,7 @@ export function subscribe(onChange, onNews) {
 /** @param {string} why */
 export function markDisconnected(why) {
     if (!outage) announce('The service does not answer. Reconnecting.');
-    outage = { why, since: outage?.since ?? new Date() };
+    outage = { why, since: lastAnswer };
     changed();
 }
 
@@ -88,13 +89,20 @@ export function applyUpdate(update) {
     if (update.complete) {
         incoming.complete = true;
         cluster = incoming;
-        if (outage) announce('Reconnected to the service.');
-        outage = null;
     }
+    if (incoming.complete) markAnswered();
     const isNews = update.groups || update.gone || update.nodes || update.events || update.freshness;
     if (incoming.complete && (isNews || update.complete)) refreshQueries(false);
     // The first groups are rendered once, when all have arrived.
     if (!update.heartbeat && (incoming.complete || !update.groups)) changed();
+}
+
+function markAnswered() {
+    lastAnswer = new Date();
+    if (!outage) return;
+    outage = null;
+    announce('Reconnected to the service.');
+    changed();
 }
 
 /** @param {Update} update */

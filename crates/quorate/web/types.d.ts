@@ -12,7 +12,7 @@ interface Standing {
 }
 
 /** A group in the stream of changes. */
-interface GroupRow extends Standing, Pick<GroupView, 'id' | 'state' | 'owner' | 'resources' | 'group_type'> {
+interface GroupRow extends Standing, Pick<GroupView, 'id' | 'state' | 'owner' | 'resources' | 'group_type' | 'probation_ms'> {
     problem?: Problem;
     core?: boolean;
     remark?: string;

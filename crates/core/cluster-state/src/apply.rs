@@ -235,8 +235,10 @@ impl Apply<'_> {
         self.events_left = left;
         self.state.next_event += 1;
         self.state.events.push_back(event);
-        if self.state.events.len() > EVENTS_MAX {
-            self.state.events.pop_front();
+        if self.state.events.len() > EVENTS_MAX
+            && let Some(oldest) = self.state.events.pop_front()
+        {
+            self.state.archive_event(oldest);
         }
     }
 

@@ -19,6 +19,7 @@
 //! (explanations).
 
 pub mod apply;
+pub mod archive;
 pub mod command;
 pub mod committed_batch;
 pub mod config;

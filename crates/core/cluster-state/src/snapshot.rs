@@ -9,7 +9,7 @@ use crate::dedup::{DedupLimits, RecentOutcomes};
 use crate::history::History;
 #[cfg(feature = "fault-injection")]
 use crate::injected_faults::InjectedFaults;
-use crate::outcome::{Event, Reply};
+use crate::outcome::{EVENTS_MAX, Event, Reply};
 use crate::policy::build_roster;
 use crate::runtime::Runtime;
 use crate::state::State;
@@ -47,7 +47,7 @@ impl State {
             index: self.index,
             hive: self.hive.clone(),
             runtime: self.runtime.clone(),
-            events: self.events.clone(),
+            events: self.archive.clone() + self.events.clone(),
             next_event: self.next_event,
             changes: self.history.changes().clone(),
             replies: self.replies.clone(),
@@ -65,6 +65,7 @@ impl State {
         runtime.rebuild_indexes(&config);
         runtime.rebuild_occupancy(&config);
         let roster = build_roster(&config, &runtime);
+        let (archive, events) = split_events(&image.events);
         Ok(State {
             hive: image.hive,
             config,
@@ -73,7 +74,8 @@ impl State {
             time: image.time,
             wall: image.wall,
             index: image.index,
-            events: image.events,
+            events,
+            archive,
             next_event: image.next_event,
             history: History::new(image.changes),
             replies: image.replies,
@@ -103,11 +105,17 @@ fn check_runtime(config: &Config, runtime: &Runtime) -> Result<(), Corruption> {
     }
 }
 
+/// Returns the archive and the log. Only a full log has an archive before it.
+fn split_events(events: &Vector<Event>) -> (Vector<Event>, Vector<Event>) {
+    events.clone().split_at(events.len().saturating_sub(EVENTS_MAX))
+}
+
 fn check_history(image: &StateImage) -> Result<(), Corruption> {
-    let sequences = image.events.iter().map(|event| event.sequence);
-    let first = image.next_event.checked_sub(image.events.len() as u64);
+    let (_, log) = split_events(&image.events);
+    let first = image.next_event.checked_sub(log.len() as u64);
+    let sequences = log.iter().map(|event| event.sequence);
     let contiguous = first.is_some_and(|first| first > 0 && sequences.eq(first..image.next_event));
-    if !contiguous {
+    if !contiguous || !image.events.iter().is_sorted_by(|one, next| one.sequence < next.sequence) {
         return Err(Corruption("The event numbers are not consecutive".into()));
     }
     let numbers = image.changes.iter().map(|change| change.number);

@@ -31,6 +31,8 @@ pub struct State {
     pub(crate) index: u64,
     /// The newest events, oldest first.
     pub(crate) events: Vector<Event>,
+    /// Some of the events before those.
+    pub(crate) archive: Vector<Event>,
     pub(crate) next_event: u64,
     /// The latest configuration changes.
     pub(crate) history: History,
@@ -58,6 +60,7 @@ impl State {
             wall: WallTime::default(),
             index: 0,
             events: Vector::new(),
+            archive: Vector::new(),
             next_event: 1,
             history: History::default(),
             replies: OrdMap::new(),

@@ -1,7 +1,7 @@
 //! Compares configurations and describes the changes in the terms of the file format, for `quorate diff`, `apply` and
 //! `history`.
 
-use crate::properties::{ExpectedType, PropertySchema, ResolvedProperty, is_hidden};
+use crate::properties::{ExpectedType, PropertySchema, ResolvedProperty, is_hidden, is_recovery_limit};
 use crate::relations;
 use crate::stored::{NameIndex, class_and_key, groups_of_resources, is_name, kind_of, text};
 use crate::value::write;
@@ -200,8 +200,12 @@ impl<'a> DiffFormatter<'a> {
         let resolved = resolve_property(schema, class, value);
         let is_hidden =
             [&value.before, &value.after].into_iter().flatten().any(|value| is_hidden(&resolved.name, value));
+        let stored = [value.before.as_ref(), value.after.as_ref()];
         let side = |value: &Option<Value>| -> Option<DisplayedValue> {
             let default = match resolved.expected {
+                ExpectedType::Row(row) if is_recovery_limit(row) => {
+                    Some(property::default_value(row)).filter(|default| !stored.contains(&Some(default)))
+                }
                 ExpectedType::Row(row) => {
                     Some(property::default_value(row)).filter(|value| schema.is_default(&resolved, value))
                 }

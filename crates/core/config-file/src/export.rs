@@ -138,12 +138,13 @@ impl Exporter<'_> {
         for relation in relations::of_class(class).filter(|relation| !is_group || relation.value != keys::CONTAINS) {
             entries.push_non_empty(relation.field, relation.tree(key.value(relation.value), &self.names));
         }
-        // A copy of one group must not start beside its original, and a stale file must not stop anything.
-        if is_group && self.is_whole_cluster && stored::is_online(key) {
-            entries.push("online", Tree::Bool(true));
+        // A copy of one group must not start beside its original.
+        if is_group && self.is_whole_cluster {
+            entries.push("online", Tree::Bool(stored::is_online(key)));
         }
         if class == keys::RESOURCES {
-            entries.push_non_empty("checkpoints", Tree::texts(stored::checkpoints(key)));
+            // Also an empty list, because a file without the key leaves the checkpoints alone.
+            entries.push("checkpoints", Tree::texts(stored::checkpoints(key)));
         }
         if class == keys::FAULT_DOMAINS {
             entries.push_non_empty("nodes", self.nodes_in(key.name()));

@@ -9,7 +9,7 @@ use api::keys::{CLASSES, PARAMETERS, RESOURCE_TYPES};
 use api::sealed;
 use model::fold::equals;
 use model::hive::{Key, join};
-use model::property::{self, Access, Property};
+use model::property::{self, Access, FAILOVER_LIMITS, Property, RESTART_LIMITS, RETRY_PERIOD};
 use model::secret;
 use model::{Hive, ObjectKind, Value, near_name};
 use resource_schema::BuiltInType;
@@ -151,14 +151,14 @@ impl<'a> PropertySchema<'a> {
     /// Returns whether `value` is equivalent to leaving the property unset.
     pub(crate) fn is_default(&self, resolved: &ResolvedProperty, value: &Value) -> bool {
         let ExpectedType::Row(row) = resolved.expected else { return false };
-        let is_inherited = match resolved.scope {
-            PropertyScope::Common => INHERITED.contains(&row.name),
+        let differs_from_unset = match resolved.scope {
+            PropertyScope::Common => INHERITED.contains(&row.name) || is_recovery_limit(row),
             PropertyScope::Private => self
                 .resource_type
                 .and_then(|resource_type| resource_type.values)
                 .is_some_and(|key| key.value(row.name).is_some()),
         };
-        !is_inherited && property::default_value(row) == *value
+        !differs_from_unset && property::default_value(row) == *value
     }
 
     /// Returns the object's non-default settings, and the names of its secrets, which are never exported. Common
@@ -204,6 +204,11 @@ impl ResourceTypeInfo<'_> {
     fn expected(self) -> ExpectedType {
         if self.is_agent() { ExpectedType::Text } else { ExpectedType::Any }
     }
+}
+
+/// A limit that is set ends the quick retries, even if it has its default value.
+pub(crate) fn is_recovery_limit(row: &Property) -> bool {
+    RESTART_LIMITS.contains(&row.name) || FAILOVER_LIMITS.contains(&row.name) || row.name == RETRY_PERIOD
 }
 
 /// Returns whether any kind of object has a writable property with this name.

@@ -3,6 +3,7 @@
 
 use crate::error::{ConfigFileError, Position};
 use model::fold::{Folded, fold};
+use model::name::shorten;
 use saphyr_parser::{Event, Marker, Parser, ScalarStyle, ScanError};
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
@@ -13,6 +14,8 @@ const DEPTH_MAX: usize = 32;
 const ALIAS_MIB_MAX: usize = 64;
 /// What a node counts for, besides its text.
 const NODE_BYTES: usize = 16;
+/// Any other tag asks for something, such as decryption, that would silently not be done.
+const CORE_TAGS: [&str; 7] = ["bool", "float", "int", "map", "null", "seq", "str"];
 /// The YAML merge key, which imports the entries of other mappings.
 const MERGE: &str = "<<";
 
@@ -141,14 +144,25 @@ enum OpenContent {
 
 impl Reader {
     fn handle_event(&mut self, event: Event<'_>, position: Position) -> Result<(), ConfigFileError> {
+        if let Event::Scalar(.., Some(tag)) | Event::SequenceStart(_, Some(tag)) | Event::MappingStart(_, Some(tag)) =
+            &event
+            && !(tag.is_yaml_core_schema() && CORE_TAGS.contains(&tag.suffix.as_str()))
+        {
+            let handle = if tag.is_yaml_core_schema() { "!!" } else { &tag.handle };
+            let tag = shorten(&format!("{handle}{}", tag.suffix)).to_string();
+            let message =
+                format!("the tag {tag} has no meaning here: replace it by its value, or put the text in quotes");
+            return Err(ConfigFileError::new(position, message));
+        }
         match event {
             Event::DocumentStart(_) if self.document.is_some() => Err(ConfigFileError::new(
                 position,
                 "a second document begins here, but a configuration must be a single document",
             )),
-            Event::Scalar(text, style, anchor, _) => {
+            Event::Scalar(text, style, anchor, tag) => {
                 let bytes = NODE_BYTES + text.len();
-                let content = Content::Scalar { text: text.into_owned(), is_plain: style == ScalarStyle::Plain };
+                let is_plain = tag.map_or(style == ScalarStyle::Plain, |tag| tag.suffix != "str");
+                let content = Content::Scalar { text: text.into_owned(), is_plain };
                 self.add_node(Node { position, content, bytes }, anchor)
             }
             Event::SequenceStart(anchor, _) => self.open_collection(position, anchor, OpenContent::List(Vec::new())),

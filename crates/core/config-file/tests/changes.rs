@@ -360,3 +360,103 @@ proptest! {
         prop_assert_eq!(cluster.export(), before);
     }
 }
+
+/// Values that are easily mistaken for an absent one, and a few others.
+fn hand_made_value(row: &model::property::Property, choice: usize) -> Option<Value> {
+    let default = model::property::default_value(row);
+    match (choice % 4, &default) {
+        (0, _) => None,
+        (1, _) => Some(default),
+        (2, Value::Dword(_)) => Some(Value::Dword(0)),
+        (_, Value::Dword(number)) => Some(Value::Dword(number.wrapping_add(1))),
+        (2, Value::Sz(_)) => Some(Value::Sz(String::new())),
+        (_, Value::Sz(_)) => Some(Value::Sz("x".into())),
+        (_, Value::MultiSz(_)) => Some(Value::MultiSz(vec!["A=1".into(); choice % 2])),
+        _ => None,
+    }
+}
+
+/// Returns a change to the cluster of [`FILE`], as a command or a program would make it. It may be refused.
+fn change_by_hand(hive: &Hive, [kind, object, row, choice]: [usize; 4]) -> Command {
+    use api::command::{ClusterCommand, RegistryCommand, ResourceCommand};
+    use model::{ObjectKind, property};
+    let (group, resource) = (["DB", "Web"][object % 2].into(), ["disk", "base", "page", "a"][object % 4].to_owned());
+    let node = format!("n{}", choice % 3 + 1);
+    let change = |rows: &[property::Property]| {
+        let row = &rows[row % rows.len()];
+        vec![PropertyChange { name: row.name.into(), value: hand_made_value(row, choice) }]
+    };
+    let (common, private) = (PropertyScope::Common, PropertyScope::Private);
+    let set = |resource, scope, changes| Command::Resource(ResourceCommand::SetProperties { resource, scope, changes });
+    match kind % 10 {
+        0 => set(resource, common, change(property::table(ObjectKind::Resource))),
+        1 => set(resource, private, change(resource_schema::types::generic_application::TYPE.private)),
+        2 => set(
+            resource,
+            private,
+            vec![PropertyChange { name: "Own".into(), value: Some(Value::Sz("x".repeat(choice % 2))) }],
+        ),
+        3 => Command::Group(GroupCommand::SetProperties {
+            group,
+            scope: common,
+            changes: change(property::table(ObjectKind::Group)),
+        }),
+        4 => Command::Cluster(ClusterCommand::SetProperties {
+            scope: common,
+            changes: change(property::table(ObjectKind::Cluster)),
+        }),
+        5 => Command::Resource(ResourceCommand::AddPossibleOwner { resource, node }),
+        6 => Command::Resource(ResourceCommand::RemovePossibleOwner { resource, node }),
+        7 if choice % 2 == 0 => Command::Group(GroupCommand::Online { group, node: None, flags: 0 }),
+        7 => Command::Group(GroupCommand::SetPreferredOwners { group, nodes: vec![node; row % 2] }),
+        8 => {
+            let mut resources = hive.key("Resources").unwrap().subkeys();
+            let id = resources.find(|key| key.value("Name") == Some(&Value::Sz(resource.clone()))).unwrap().name();
+            let path = format!("Resources\\{id}\\{}\\/etc/{row}", api::keys::FILE_CHECKPOINTS);
+            Command::Registry(RegistryCommand::CreateKey { path })
+        }
+        _ => Command::Resource(ResourceCommand::SetDependencies {
+            resource,
+            expression: ["", "[b]", "[disk]"][choice % 3].into(),
+        }),
+    }
+}
+
+proptest! {
+    #![proptest_config(ProptestConfig { cases: 300, rng_seed: prop::test_runner::RngSeed::Fixed(1), ..Default::default() })]
+
+    /// Two exports differ exactly if `diff --prune` finds something, and `apply --prune` brings the first one back.
+    #[test]
+    fn export_diff_and_apply_agree(changes in prop::collection::vec(any::<[u8; 4]>(), 1..8), exported_after in 0..4_usize) {
+        let mut cluster = Cluster::new();
+        cluster.must_apply(FILE, false);
+        let mut file = cluster.export();
+        for (nth, numbers) in changes.into_iter().enumerate() {
+            let command = change_by_hand(cluster.state.hive(), numbers.map(usize::from));
+            apply(&mut cluster.state, command);
+            if nth < exported_after {
+                file = cluster.export();
+            }
+            let desired = desired_config(cluster.state.hive(), &file, true, &mut new_ids(&mut cluster.ids)).unwrap();
+            let found = DiffFormatter::new(&desired.hive).describe(&difference(cluster.state.hive(), &desired.hive));
+            prop_assert_eq!(found.is_empty() && desired.group_states.is_empty(), cluster.export() == file, "{:?}", found);
+        }
+        let without_states = |text: &str| text.replace("online: true", "online: false");
+        // What runs may forbid a change, such as that of its possible owners.
+        if cluster.apply(&file, true).is_ok() {
+            prop_assert_eq!(without_states(&cluster.export()), without_states(&file));
+        }
+    }
+}
+
+#[test]
+fn only_the_tags_of_plain_yaml_are_accepted() {
+    let mut cluster = Cluster::new();
+    let file =
+        |value: &str| format!("apiVersion: quorate/v1\ngroups: !!map {{G: {{properties: {{Description: {value}}}}}}}");
+    for tagged in ["!secret a", "!!binary YQ==", "!include [a]", "!ref {a: b}"] {
+        assert!(cluster.apply(&file(tagged), false).unwrap_err().contains("has no meaning here"), "{tagged}");
+    }
+    cluster.must_apply(&file("!!str null"), false);
+    assert!(cluster.export().contains("null"));
+}

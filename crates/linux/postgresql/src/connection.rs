@@ -1,6 +1,7 @@
 //! The supervisor's own session with the server, over a Unix socket.
 
 use crate::Config;
+use crate::data_directory::{read_if_present, write_durably};
 use crate::error::{Error, Result, WithPath};
 use std::path::PathBuf;
 use std::str::FromStr;
@@ -31,8 +32,8 @@ pub(crate) struct Endpoint {
 pub(crate) struct Connection {
     client: Client,
     timeout: Duration,
-    /// The database `postgres` was dropped, or takes no connections, so this is a session in `template1`.
-    pub is_in_template: bool,
+    /// The database `postgres` was dropped, or takes no connections, so this is a session in another one.
+    pub is_elsewhere: bool,
 }
 
 pub(crate) struct Row(SimpleQueryRow);
@@ -53,14 +54,32 @@ impl Endpoint {
     }
 
     pub async fn connect(&self) -> Result<Connection> {
-        match self.connect_to("postgres", NO_LIBRARIES).await {
-            Err(error)
-                if error.has_code(&[SqlState::UNDEFINED_DATABASE, SqlState::OBJECT_NOT_IN_PREREQUISITE_STATE]) =>
-            {
-                Ok(Connection { is_in_template: true, ..self.connect_to("template1", NO_LIBRARIES).await? })
+        let is_closed =
+            |error: &Error| error.has_code(&[SqlState::UNDEFINED_DATABASE, SqlState::OBJECT_NOT_IN_PREREQUISITE_STATE]);
+        let mut result = self.connect_to("postgres", NO_LIBRARIES).await;
+        if result.as_ref().is_err_and(is_closed) {
+            for database in ["template1"].into_iter().chain(read_if_present(&self.databases_file())?.lines()) {
+                result =
+                    self.connect_to(database, NO_LIBRARIES).await.map(|it| Connection { is_elsewhere: true, ..it });
+                if !result.as_ref().is_err_and(is_closed) {
+                    break;
+                }
             }
-            result => result,
         }
+        result
+    }
+
+    /// Notes a few databases for the day when neither `postgres` nor `template1` is open. Only a session can list them.
+    pub async fn remember_databases(&self, connection: &Connection) -> Result<()> {
+        let query = "SELECT datname FROM pg_database WHERE datallowconn AND datname NOT IN ('postgres', 'template1')
+            ORDER BY oid LIMIT 5";
+        let names = String::from_iter(connection.rows(query).await?.iter().flat_map(|row| [row.text(0), "\n"]));
+        let file = self.databases_file();
+        if read_if_present(&file)? == names { Ok(()) } else { write_durably(&file, &names) }
+    }
+
+    fn databases_file(&self) -> PathBuf {
+        self.socket.with_file_name("databases")
     }
 
     /// Opens a session as a client would, or with other `session_preload_libraries`.
@@ -83,7 +102,7 @@ impl Endpoint {
         };
         let (client, connection) = within(self.timeout, connect).await?;
         tokio::spawn(connection);
-        Ok(Connection { client, timeout: self.timeout, is_in_template: false })
+        Ok(Connection { client, timeout: self.timeout, is_elsewhere: false })
     }
 
     /// Waits for a response of the postmaster. A refusal, such as for too many connections, is one too.

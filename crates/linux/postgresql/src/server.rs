@@ -103,7 +103,7 @@ impl Server {
     /// Returns `None` until the server takes connections. A standby may never do that by itself.
     pub async fn connection(&mut self, data: &DataDirectory) -> Result<Option<Rc<Connection>>> {
         let should_connect = match &self.connection {
-            Some(connection) => connection.is_closed() || connection.is_in_template,
+            Some(connection) => connection.is_closed() || connection.is_elsewhere,
             None => self.status(data)?.is_some_and(|status| status == "ready"),
         };
         if should_connect {

@@ -1048,6 +1048,12 @@ pub struct GroupView {
     /// For a shared volume: the nodes on which it is unavailable.
     #[prost(message, repeated, tag = "912")]
     pub without_volume: ::prost::alloc::vec::Vec<MissingNode>,
+    /// How long the group has to stay online before a new configuration counts as working; 0 if health checks show that.
+    #[prost(uint32, tag = "913")]
+    pub probation_ms: u32,
+    /// Names of its resources that run with properties which have changed since.
+    #[prost(string, repeated, tag = "914")]
+    pub to_restart: ::prost::alloc::vec::Vec<::prost::alloc::string::String>,
 }
 /// The attempts that remain of the number allowed within a period.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, ::prost::Message)]

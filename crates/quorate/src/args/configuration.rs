@@ -33,6 +33,9 @@ pub(crate) struct Apply {
     /// Start and stop no group, whatever `online` in the file says
     #[arg(long)]
     pub(crate) keep_states: bool,
+    /// Restart the running resources whose changes need it, and make sure that they stay online
+    #[arg(long)]
+    pub(crate) restart: bool,
     /// Print the JSON schema of the file format, for completion and validation in editors
     #[arg(long, conflicts_with_all = ["file", "dry_run", "prune"])]
     pub(crate) schema: bool,

@@ -5,6 +5,7 @@
 //! recomputed.
 
 use super::Session;
+use super::live_state::LiveState;
 use crate::args::configuration::{Apply, ChangeSelector, Diff, Export, History, Revert};
 use crate::exit_status::{Exit, Failure};
 use crate::input::text_file;
@@ -13,9 +14,8 @@ use crate::output::Output;
 use crate::render;
 use crate::shell;
 use crate::view::{ChangeView, ConfigurationView};
-use crate::wait::{self, GroupGoal};
 use client::{Change, Refusal, Reply, Rights, Win32Code, raw};
-use config_file::{DesiredConfig, DisplayedValue, ValueDiff};
+use config_file::DesiredConfig;
 use config_file::{
     DiffFormatter, ObjectDiff, PlannedCommand, Position, desired_config, difference, plan_steps, revert_change,
 };
@@ -23,7 +23,7 @@ use model::GroupState;
 use model::{Hive, NodeId, fold};
 use proto::command::Command;
 use proto::command::types::{ResourceCommand, Transaction};
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 use std::path::{Path, PathBuf};
 
 /// Maximum number of attempts when other changes keep intervening.
@@ -49,7 +49,7 @@ pub(super) async fn export(session: &Session<'_>, args: Export) -> Result<Outcom
 pub(super) async fn apply(session: &Session<'_>, args: Apply) -> Result<Outcome, Failure> {
     let file = args.file.or(args.filename).expect("only --schema does without");
     let source = Source::read(session, file, args.prune, args.keep_states)?;
-    let outcome = apply_source(session, &source).await?;
+    let outcome = apply_source(session, &source, args.restart).await?;
     if let Ok(groups) = session.client.groups().await {
         session.warn_without_fencing(groups.into_iter().map(|group| group.id).collect()).await;
     }
@@ -60,21 +60,25 @@ pub(super) async fn apply(session: &Session<'_>, args: Apply) -> Result<Outcome,
 pub(super) async fn diff(session: &Session<'_>, args: Diff) -> Result<Outcome, Failure> {
     let found = async {
         let source = Source::read(session, args.file.or(args.filename).expect("one is required"), args.prune, false)?;
-        let plan = source.plan(session).await?;
-        let message = match plan.changes.len() {
+        let mut plan = source.plan(session).await?;
+        plan.changes.extend(plan.live.describe_restarts());
+        let count = plan.changes.len() + plan.skipped;
+        let message = match count {
             0 => format!("No differences: {}", source.describe_no_difference()),
             1 => "1 object differs".to_owned(),
             count => format!("{count} objects differ"),
         };
-        Ok::<_, Failure>(ConfigurationView::new(message, &plan.changes, plan.unpruned))
+        let mut view = ConfigurationView::new(message, &plan.changes, plan.unpruned);
+        view.to_restart.extend(plan.live.outdated());
+        Ok::<_, Failure>((view, count))
     };
-    let view = found.await.map_err(|failure| match failure.exit {
+    let (view, count) = found.await.map_err(|failure| match failure.exit {
         Exit::Refused => Failure { exit: Exit::Usage, ..failure },
         _ => failure,
     })?;
     let differs =
         Failure { exit: Exit::CheckFailed, ..Failure::refused(Win32Code::ERROR_INVALID_STATE, &view.message) };
-    let failed_check = (!view.objects.is_empty()).then_some(differs);
+    let failed_check = (count > 0).then_some(differs);
     let mut outcome =
         Outcome::new(view, |view, _| render::changed_objects(&view.objects) + &render::configuration_page(view));
     outcome.failed_check = failed_check;
@@ -115,10 +119,10 @@ pub(super) async fn revert(session: &Session<'_>, args: Revert) -> Result<Outcom
     };
     let source = Source::Change(number);
     if session.global.reason.is_some() {
-        return apply_source(session, &source).await;
+        return apply_source(session, &source, false).await;
     }
     let client = session.client.clone().with_reason(&format!("reverts change {number}"));
-    apply_source(&Session { client, output: session.output, global: session.global }, &source).await
+    apply_source(&Session { client, output: session.output, global: session.global }, &source, false).await
 }
 
 /// Returns the number of the last change that `history` shows.
@@ -186,8 +190,9 @@ struct ApplyPlan {
     /// Positions of the objects in the file, by key path.
     positions: BTreeMap<String, Position>,
     unpruned: usize,
-    /// The groups to bring online or offline after the steps.
-    group_states: BTreeMap<String, bool>,
+    /// Number of the file's objects that differ, and cannot be applied.
+    skipped: usize,
+    live: LiveState,
 }
 
 impl Source {
@@ -205,8 +210,9 @@ impl Source {
         let current = session.client.configuration().await?;
         let status = session.client.status().await?;
         let owner = NodeId(status.node_id);
-        let DesiredConfig { hive: target, positions, unpruned, group_states, warnings } =
-            self.target(&current, &changes)?;
+        let desired = self.target(&current, &changes)?;
+        let live = LiveState::read(session, &desired).await?;
+        let DesiredConfig { hive: target, positions, unpruned, warnings, .. } = desired;
         warnings.iter().for_each(|warning| session.output.warn(warning));
         let objects = difference(&current, &target);
         if !Rights::from_bits(status.access).allows(Rights::CHANGE) {
@@ -215,8 +221,9 @@ impl Source {
         let mut describer = DiffFormatter::new(&target);
         describer.add_names(&objects);
         Ok(ApplyPlan {
-            changes: with_group_states(describer.describe(&objects), &group_states),
-            group_states,
+            changes: live.describe(describer.describe(&objects)),
+            live,
+            skipped: warnings.len(),
             steps: plan_steps(&current, &target, owner, &mut new_id),
             base_change,
             positions,
@@ -234,6 +241,7 @@ impl Source {
                 })?;
                 if *keep_states {
                     desired.group_states.clear();
+                    desired.online_groups.clear();
                 }
                 Ok(desired)
             }
@@ -250,7 +258,10 @@ impl Source {
     /// Converts a refusal to an error that names the line of the refused object. The changes were printed above it, and
     /// none was applied.
     fn explain_refusal(&self, session: &Session<'_>, plan: &ApplyPlan, refusal: Refusal) -> Failure {
-        if !session.output.is_json() {
+        if refusal.code == Win32Code::ERROR_TIMEOUT {
+            return refusal.into();
+        }
+        if !session.output.is_json() && refusal.code != Win32Code::ERROR_REVISION_MISMATCH {
             session.output.note("Nothing was changed, because the cluster refused one of these changes:");
         }
         let step = refusal.step().and_then(|step| plan.steps.get(step));
@@ -286,7 +297,7 @@ fn display_name(file: &Path) -> String {
     if file == Path::new("-") { "standard input".to_owned() } else { file.display().to_string() }
 }
 
-async fn apply_source(session: &Session<'_>, source: &Source) -> Result<Outcome, Failure> {
+async fn apply_source(session: &Session<'_>, source: &Source, restarts: bool) -> Result<Outcome, Failure> {
     let dry_run = session.global.dry_run;
     let mut printed: Option<Vec<ObjectDiff>> = None;
     // With `--if-unchanged`, another attempt needs another plan.
@@ -295,9 +306,11 @@ async fn apply_source(session: &Session<'_>, source: &Source) -> Result<Outcome,
     loop {
         let plan = source.plan(session).await?;
         if plan.changes.is_empty() {
-            let view =
-                ConfigurationView::new(format!("No changes: {}", source.describe_no_difference()), &[], plan.unpruned);
-            return Ok(Outcome::new(view, |view, _| render::configuration_page(view)));
+            let message = match plan.live.outdated().next() {
+                None if plan.skipped == 0 => format!("No changes: {}", source.describe_no_difference()),
+                _ => "No changes to the stored configuration".into(),
+            };
+            return finish(session, &plan, ConfigurationView::new(message, &[], plan.unpruned), restarts).await;
         }
         if printed.as_ref() != Some(&plan.changes) && !session.output.is_json() {
             if printed.is_some() {
@@ -319,19 +332,13 @@ async fn apply_source(session: &Session<'_>, source: &Source) -> Result<Outcome,
                 let message = number.map_or("Applied the change; see quorate history".to_owned(), |number| {
                     format!("Applied change {number}; to undo it, run quorate revert {number}")
                 });
-                let mut view =
-                    ConfigurationView::new(message, &plan.changes, plan.unpruned).with_code(match done.reply {
-                        Reply::Done => Win32Code::ERROR_SUCCESS,
-                        Reply::Pending => Win32Code::ERROR_IO_PENDING,
-                        Reply::Stored => Win32Code::ERROR_RESOURCE_PROPERTIES_STORED,
-                    });
-                view.change = number;
-                set_group_states(session, &plan.group_states).await.map_err(Failure::after_changes)?;
+                let mut view = ConfigurationView::new(message, &plan.changes, plan.unpruned);
+                if done.reply == Reply::Pending {
+                    view = view.with_code(Win32Code::ERROR_IO_PENDING);
+                }
+                (view.change, view.to_restart) = (number, done.change.map(|it| it.to_restart).unwrap_or_default());
                 view.offline_groups = new_offline_groups(session, &plan).await?;
-                view.to_restart = done.change.map(|change| change.to_restart).unwrap_or_default();
-                let mut outcome = Outcome::new(view, |view, _| render::configuration_page(view));
-                outcome.is_pending = done.reply == Reply::Pending;
-                return Ok(outcome);
+                return finish(session, &plan, view, restarts).await.map_err(Failure::after_changes);
             }
             Err(refusal) if refusal.code == Win32Code::ERROR_REVISION_MISMATCH && attempts < attempts_max => {}
             Err(refusal) => return Err(source.explain_refusal(session, &plan, refusal)),
@@ -339,46 +346,39 @@ async fn apply_source(session: &Session<'_>, source: &Source) -> Result<Outcome,
     }
 }
 
-/// Adds the groups that are started or stopped to the description of the changes.
-fn with_group_states(mut changes: Vec<ObjectDiff>, states: &BTreeMap<String, bool>) -> Vec<ObjectDiff> {
-    let shown = |online: bool| Some(DisplayedValue { text: online.to_string(), json: online.into() });
-    let value = |online: bool| ValueDiff { name: "online".into(), before: shown(!online), after: shown(online) };
-    let mut states = states.clone();
-    for group in changes.iter_mut().filter(|change| change.kind == "group") {
-        group.values.extend(states.remove(&group.name).map(value));
+/// Makes what runs follow the configuration, which is stored by now.
+async fn finish(
+    session: &Session<'_>,
+    plan: &ApplyPlan,
+    mut view: ConfigurationView,
+    restarts: bool,
+) -> Result<Outcome, Failure> {
+    let outdated = BTreeSet::from_iter(view.to_restart.drain(..).chain(plan.live.outdated()));
+    let (to_restart, left): (Vec<_>, Vec<_>) = outdated.into_iter().partition(|_| restarts && !session.global.dry_run);
+    let is_pending = !session.global.dry_run && plan.live.converge(session, &plan.changes, &to_restart).await?
+        || view.code == Win32Code::ERROR_IO_PENDING.number();
+    if !to_restart.is_empty() {
+        view.message += &format!("; restarted {}", to_restart.join(", "));
     }
-    let only_state = |(name, online)| ObjectDiff {
-        kind: "group",
-        name,
-        group: String::new(),
-        fate: client::Fate::Changed,
-        values: vec![value(online)],
+    if !left.is_empty() {
+        // Some may have been stopped or started again in the meantime.
+        let still = BTreeSet::from_iter(session.client.groups().await?.into_iter().flat_map(|group| group.to_restart));
+        view.to_restart.extend(left.into_iter().filter(|resource| still.contains(resource)));
+    }
+    let code = match view.to_restart.is_empty() {
+        _ if is_pending => Win32Code::ERROR_IO_PENDING,
+        true => Win32Code::ERROR_SUCCESS,
+        false => Win32Code::ERROR_RESOURCE_PROPERTIES_STORED,
     };
-    changes.extend(states.into_iter().map(only_state));
-    changes
-}
-
-/// Requests all states before it waits for any, because groups may depend on each other.
-async fn set_group_states(session: &Session<'_>, states: &BTreeMap<String, bool>) -> Result<(), Failure> {
-    let mut pending = Vec::new();
-    for (name, online) in states {
-        let before = session.client.group(name).await?;
-        let (reply, goal) = match online {
-            true => (session.client.online_group(name, None).await?, GroupGoal::Online(None)),
-            false => (session.client.offline_group(name).await?, GroupGoal::Offline),
-        };
-        pending.extend((reply == Reply::Pending && !session.global.no_wait).then_some((before, goal)));
-    }
-    for (before, goal) in pending {
-        wait::group(session, before, &goal).await?;
-    }
-    Ok(())
+    let mut outcome = Outcome::new(view.with_code(code), |view, _| render::configuration_page(view));
+    outcome.is_pending = is_pending;
+    Ok(outcome)
 }
 
 async fn new_offline_groups(session: &Session<'_>, plan: &ApplyPlan) -> Result<Vec<String>, Failure> {
     let created = plan.changes.iter().filter(|it| it.kind == "group" && it.fate == client::Fate::Made);
     let mut names: Vec<String> =
-        created.map(|it| it.name.clone()).filter(|name| !plan.group_states.contains_key(name)).collect();
+        created.map(|it| it.name.clone()).filter(|name| !plan.live.requests.contains_key(name)).collect();
     // A new group runs only if it has taken resources from another one.
     for (_, group) in moved_resources(plan) {
         let group = session.client.group(group).await?;

@@ -6,6 +6,7 @@ mod configuration;
 mod db;
 mod db_batch;
 mod import;
+mod live_state;
 pub(crate) mod monitoring;
 pub(crate) mod plan;
 mod properties;

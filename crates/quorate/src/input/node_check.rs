@@ -42,6 +42,9 @@ fn with_timing(given: &[(Property, &Option<String>)], timing: &Timing) -> Result
     let timing =
         [(INTERVAL, &timing.interval), (TIMEOUT, &timing.probe_timeout), (RISE, &timing.rise), (FALL, &timing.fall)];
     let parse = |(row, text): (&Property, &str)| {
+        if text.is_empty() && !PROBES.contains(row) {
+            return Ok(PropertyChange { name: row.name.into(), value: None });
+        }
         let value = parse_known(row, &[&Input::Text(text.to_owned())])?;
         property::check(row, &value).map_err(model::Refusal::from)?;
         Ok(PropertyChange { name: row.name.into(), value: Some(value) })

@@ -155,6 +155,7 @@ struct GroupRow {
     owner: String,
     resources: Vec<String>,
     group_type: u32,
+    probation_ms: u32,
     #[serde(skip_serializing_if = "Not::not")]
     core: bool,
     /// True if a resource of the group is in maintenance mode.
@@ -184,10 +185,24 @@ impl GroupRow {
             maintenance,
             waiting,
             failback,
+            probation_ms,
             ..
         } = group;
         let remark = if waiting.is_empty() { failback } else { waiting };
-        GroupRow { id, name, state, owner, resources, group_type, core, maintenance, remark, problem, held }
+        GroupRow {
+            id,
+            name,
+            state,
+            owner,
+            resources,
+            group_type,
+            probation_ms,
+            core,
+            maintenance,
+            remark,
+            problem,
+            held,
+        }
     }
 }
 

@@ -68,7 +68,6 @@ pub(crate) struct ChangedValueView {
     pub(crate) before: Option<Json>,
     pub(crate) after: Option<Json>,
     /// Human-readable form: `2000 -> 3000`.
-    #[serde(skip)]
     pub(crate) text: String,
 }
 

@@ -24,8 +24,8 @@ fn field_names_of_nodes() {
 #[test]
 fn field_names_of_groups() {
     let without_url = "core depends_on depends_on_set drained_from epoch failover_count group_set group_type id locked_since name owner \
-                       owner_id persistent_state preferred_owners priority reason resources state status_information \
-                       type_name";
+                       owner_id persistent_state preferred_owners priority probation_ms reason resources state \
+                       status_information to_restart type_name";
     let group = GroupView::from(wire::GroupView::default());
     assert_eq!(names(&group), without_url);
     let group = GroupView::from(wire::GroupView { url: "http://h/".to_owned(), ..wire::GroupView::default() });
@@ -221,5 +221,5 @@ fn field_names_of_changes() {
     assert_eq!(names(&view), "change code left message name objects to_restart");
     assert_eq!(names(&view.objects[0]), "fate group kind name values");
     assert_eq!((view.objects[0].kind.as_str(), view.objects[0].fate), ("group_set", "changed"));
-    assert_eq!(names(&view.objects[0].values[0]), "after before name");
+    assert_eq!(names(&view.objects[0].values[0]), "after before name text");
 }

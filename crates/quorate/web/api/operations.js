@@ -41,7 +41,7 @@ function parseOperation(method, path, described) {
         return {
             name,
             location: parameter?.in ?? 'body',
-            type: schema.type,
+            type: [schema.type].flat()[0],
             help: schema.description,
             choices: schema.enum,
             fallback: schema.default,

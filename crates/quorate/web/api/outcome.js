@@ -1,5 +1,5 @@
 // Follows an action that the cluster has only begun, until it has succeeded or failed. The goals are those of the
-// command line, in crates/quorate/src/wait.rs. A request that waits would end with its service, and would occupy one of
+// command line, in wait.rs and probation.rs of crates/quorate/src. A request that waits would end with its service, and would occupy one of
 // the browser's few connections.
 
 import { cluster, findGroup, isStateStale, nextChange } from '../state.js';
@@ -21,13 +21,20 @@ const POLL_MS = 500;
 const NAMED_GROUPS_MAX = 3;
 
 /**
- * How the action has ended, unless `status` changes once more. One without a status is final.
- * @typedef {{ text: string, isFailure?: boolean, status?: string }} Verdict
+ * How the action has ended, unless `status` changes once more. One without a status is final. A success with
+ * `probationMs` turns into a failure if `status` changes within that time.
+ * @typedef {{ text: string, isFailure?: boolean, status?: string, probationMs?: number }} Verdict
  */
 /** Returns null while the action is in progress. @typedef {() => Promise<Verdict | null>} Check */
 
 /** @template {keyof Results} Id @param {Id} id @param {Values} values @returns {Promise<Results[Id]>} */
 const read = async (id, values) => (await sendRequest(id, values)).json();
+
+/** Whether an operation goes on after an answer that says it is done. @param {string} id @param {PlanView} plan */
+export const hasLateEffects = (id, plan) =>
+    id === 'cluster-update' ||
+    id.startsWith('role-create-') ||
+    (['node-resume', 'apply'].includes(id) && plan.groups.length > 0);
 
 /**
  * Notes the state before a request. Returns the function that follows the action once the request is accepted.
@@ -40,12 +47,17 @@ export async function prepareToFollow(title, id, request, plan) {
 
 /** @param {string} title @param {string} id @param {Values} request @param {PlanView} plan @returns {Promise<Check>} */
 async function checkFor(title, id, request, plan) {
-    if (id.startsWith('role-create-')) return groupCheck(request.name, 'online');
+    if (id.startsWith('role-create-')) return groupCheck(request.name, request.offline ? 'offline' : 'online');
+    if (id === 'cluster-update') return updateCheck;
     if (id === 'task-run') return runCheck(await read('task-show', { task: request.task }));
     if (id === 'node-drain') return drainCheck(request.node, plan);
     const [, kind, goal] = id.match(/^(group|volume|resource)-(online|offline|restart|move|cancel)$/) ?? [];
-    if (!kind) return planCheck(title, `${title} is done`, plan);
-    if (kind === 'resource') return resourceCheck(await read('resource-show', { resource: request.resource }), goal);
+    if (!kind) return planCheck(title, `${title} is done`, plan, id === 'apply');
+    if (kind === 'resource') {
+        const resource = await read('resource-show', { resource: request.resource });
+        const group = goal === 'restart' ? await read('group-show', { group: resource.group_id }) : null;
+        return resourceCheck(resource, goal, group?.to_restart.length ? group.probation_ms : 0);
+    }
     const before = await read('group-show', { group: request[kind] });
     return groupCheck(before.id, goal, before, request.node);
 }
@@ -53,13 +65,20 @@ async function checkFor(title, id, request, plan) {
 /** @param {string} title @param {Check} check @returns {Promise<Verdict>} */
 async function follow(title, check) {
     let last = { status: '', since: 0 };
+    let onProbation = '';
     while (cluster.service) {
         const changed = nextChange();
         const verdict = await check().catch(error => verdictOfError(title, error));
         if (verdict && !verdict.status) return verdict;
         const status = verdict ? `${verdict.isFailure} ${verdict.status}` : '';
+        if (verdict && onProbation && status !== onProbation)
+            return {
+                text: `${title}: it did not stay online${verdict.isFailure ? `. ${verdict.text}` : ''}`,
+                isFailure: true,
+            };
+        if (verdict?.probationMs && !verdict.isFailure) onProbation = status;
         if (status !== last.status) last = { status, since: performance.now() };
-        const holdMs = verdict?.isFailure ? FAILURE_HOLD_MS : SUCCESS_HOLD_MS;
+        const holdMs = verdict?.isFailure ? FAILURE_HOLD_MS : verdict?.probationMs || SUCCESS_HOLD_MS;
         if (verdict && performance.now() - last.since >= holdMs) return verdict;
         await Promise.all([sleep(GAP_MS), Promise.race([changed, sleep(POLL_MS)])]);
     }
@@ -108,17 +127,19 @@ const groupCheck = (group, goal, before, target) => async () => {
     /** @type {Record<string, boolean>} */
     const reached = {
         online: now.state === 'Online',
-        restart: now.state === 'Online',
+        restart: now.state === 'Online' || (now.state === 'PartialOnline' && before?.state === now.state),
         offline: now.state === 'Offline',
         move: now.owner !== before?.owner && now.state !== 'Failed' && runsAsBefore,
         cancel: now.state !== 'Failed',
     };
     const attempts = now.resource_details.map(it => it.attempt);
-    return verdictOn(now, goal, reached[goal] && isOnTarget, now.waiting ?? now.reason, attempts);
+    const isNew = goal === 'restart' ? before?.to_restart.length : goal === 'online' && !before;
+    const verdict = verdictOn(now, goal, reached[goal] && isOnTarget, now.waiting ?? now.reason, attempts);
+    return { ...verdict, probationMs: isNew ? now.probation_ms : 0 };
 };
 
-/** @param {ResourceView} before @param {string} goal @returns {Check} */
-const resourceCheck = (before, goal) => async () => {
+/** @param {ResourceView} before @param {string} goal @param {number} probationMs @returns {Check} */
+const resourceCheck = (before, goal, probationMs) => async () => {
     const now = await read('resource-show', { resource: before.id });
     const isReached =
         now.state === (goal === 'offline' ? 'Offline' : 'Online') &&
@@ -126,8 +147,15 @@ const resourceCheck = (before, goal) => async () => {
     // A resource keeps its state while its providers start or its dependents stop.
     const awaitsItsTurn = !isReached && now.state !== 'Failed' && isPending(now.group_id);
     if (now.state.endsWith('Pending') || awaitsItsTurn) return null;
-    return verdictOn(now, goal, isReached, now.status_text, [now.attempt]);
+    return { ...verdictOn(now, goal, isReached, now.status_text, [now.attempt]), probationMs };
 };
+
+/** @type {Check} */
+async function updateCheck() {
+    const { step, error, done } = await read('cluster-update-status', {});
+    if (error) return { text: `The update has stopped: ${error}`, isFailure: true };
+    return step ? null : { text: `The update is done on ${done.join(', ')}` };
+}
 
 /** @param {TaskView} before @returns {Check} */
 const runCheck = before => async () => {
@@ -154,9 +182,10 @@ function drainCheck(node, plan) {
 
 /**
  * Compares the groups of a plan with the stream of changes, since there may be too many to query.
- * @param {string} title @param {string} success @param {PlanView} plan @returns {Check}
+ * @param {string} title @param {string} success @param {PlanView} plan @param {boolean} [isNew] whether the groups have
+ * a new configuration @returns {Check}
  */
-const planCheck = (title, success, plan) => async () => {
+const planCheck = (title, success, plan, isNew) => async () => {
     // By name, because a new group gets another ID than in the plan.
     const live = new Map([...cluster.groups.values()].map(it => [it.name, it]));
     const groups = plan.groups.map(({ name, state_after: planned }) => ({ name, planned, now: live.get(name) }));
@@ -165,7 +194,9 @@ const planCheck = (title, success, plan) => async () => {
     const wrong = groups.filter(({ planned, now }) =>
         planned ? !now || now.state === 'Failed' || ![planned, 'Online'].includes(now.state) : now,
     );
-    if (wrong.length === 0) return { text: success, status };
+    const started = groups.filter(({ planned }) => isNew && planned === 'Online');
+    const probationMs = started.reduce((most, { now }) => Math.max(most, now?.probation_ms ?? 0), 0);
+    if (wrong.length === 0) return { text: success, status, probationMs };
     const named = wrong.slice(0, NAMED_GROUPS_MAX).map(({ name, now }) => {
         const reason = now?.problem?.cause ?? now?.remark;
         return `${name} is ${now ? stateOn(now) : 'gone'}${reason ? `: ${reason}` : ''}`;

@@ -2,7 +2,9 @@
 
 import { distrustService, HttpError, signedFetch } from './session.js';
 
-/** The connection counts as lost after this much silence. The service sends a keepalive every two seconds. */
+/** The service sends a keepalive every two seconds. After this much silence, the page says that it may be stale. */
+const LATE_MS = 4_000;
+/** After this much, the connection counts as lost. */
 const SILENCE_TIMEOUT_MS = 7_000;
 const RETRY_MS = 500;
 const RETRY_MAX_MS = 5_000;
@@ -31,12 +33,15 @@ export async function* readBatches(response) {
 export async function followUpdates(onUpdate, onDisconnect) {
     for (let delay = RETRY_MS; ; delay = Math.min(2 * delay, RETRY_MAX_MS)) {
         const abort = new AbortController();
-        const startTimer = () => setTimeout(() => abort.abort(), SILENCE_TIMEOUT_MS);
-        let timer = startTimer();
+        const startTimers = () => [
+            setTimeout(() => onDisconnect('it has sent nothing for some seconds'), LATE_MS),
+            setTimeout(() => abort.abort(), SILENCE_TIMEOUT_MS),
+        ];
+        let timers = startTimers();
         try {
             for await (const updates of readBatches(await signedFetch('GET', '/live', '', abort.signal))) {
-                clearTimeout(timer);
-                timer = startTimer();
+                timers.forEach(clearTimeout);
+                timers = startTimers();
                 updates.forEach(onUpdate);
                 delay = RETRY_MS;
             }
@@ -45,7 +50,7 @@ export async function followUpdates(onUpdate, onDisconnect) {
             if (error instanceof HttpError && error.status === 401) return error.refusal;
             onDisconnect(abort.signal.aborted ? 'the connection timed out' : /** @type {Error} */ (error).message);
         } finally {
-            clearTimeout(timer);
+            timers.forEach(clearTimeout);
             distrustService();
         }
         await sleep(delay);

@@ -1,11 +1,11 @@
 // The dialog for every change: a form, the plan of what it says, the command, and a button that applies that plan.
 
 import { isDestructive, operations, sendRequest } from '../api/operations.js';
-import { prepareToFollow } from '../api/outcome.js';
+import { hasLateEffects, prepareToFollow } from '../api/outcome.js';
 import { usePlan } from '../api/query.js';
 import { refusalOf } from '../api/session.js';
 import { refreshQueries } from '../state.js';
-import { useLayoutEffect, useRef, useState } from '../vendor/hooks.js';
+import { useEffect, useLayoutEffect, useRef, useState } from '../vendor/hooks.js';
 import { h } from '../vendor/preact.js';
 import { actionBar } from './actions.js';
 import { button, hint } from './elements.js';
@@ -76,6 +76,44 @@ function fieldsOf({ form, fixed = {}, only, primary = only ?? [], fields }, oper
     return all.toSorted((a, b) => primary.indexOf(a.name) - primary.indexOf(b.name));
 }
 
+/**
+ * In the edit of an object, a field that the user has emptied or unticked is a change too.
+ * @param {Change} change @param {Operation} operation @param {Field} field @param {any} value
+ */
+function enteredValue(change, operation, field, value) {
+    const entered = parameterOf(field, value);
+    const wasSet = operation.method === 'PATCH' && parameterOf(field, change.values?.[field.name]) !== undefined;
+    if (entered !== undefined || !wasSet || change.form) return entered;
+    return field.type === 'boolean' ? false : field.type === 'string' ? '' : null;
+}
+
+/**
+ * Sends the request, and reports in a message how it goes. Returns the notes that were not in the plan.
+ * @param {Change} change @param {Values} request @param {Values} options @param {PlanView} plan @param {() => boolean} isOpen
+ */
+async function applyPlan({ title, operation }, request, options, plan, isOpen) {
+    const follow = await prepareToFollow(title, operation, request, plan);
+    const result = await (await sendRequest(operation, { ...request, ...options })).json();
+    // A new note may have a password that is never shown again.
+    /** @type {string[]} */
+    const notes = result.notes?.filter((/** @type {string} */ note) => !plan.notes.includes(note)) ?? [];
+    // An operation that creates an object answers with that object, even while it is starting.
+    const isStarting = Boolean(result.state?.endsWith('Pending'));
+    const isPending = isStarting || result.code === PENDING || hasLateEffects(operation, plan);
+    const message = result.message ?? (isStarting ? `Starting ${result.name}` : 'The change was applied');
+    const outdated = operation === 'apply' || operation === 'revert' ? result.to_restart : [];
+    const remarks = [
+        ...(outdated.length > 0 ? [`${outdated.join(', ')} must be restarted for the change to take effect`] : []),
+        ...(isOpen() ? [] : notes),
+    ];
+    const notify = newToast();
+    const good = outdated.length > 0 ? 'warning' : 'good';
+    notify([message, ...remarks].join('. '), isPending ? 'busy' : good);
+    if (isPending)
+        follow().then(({ text, isFailure }) => notify([text, ...remarks].join('. '), isFailure ? 'bad' : good));
+    return notes;
+}
+
 /** @param {{ change: Change, close: () => void }} props */
 function ChangeForm({ change, close }) {
     const operation = /** @type {Operation} */ (operations.get(change.operation));
@@ -85,7 +123,9 @@ function ChangeForm({ change, close }) {
     // The user may close the dialog while the change is being applied, and still has to learn how it ended.
     const form = useRef(/** @type {HTMLFormElement | null} */ (null));
     const fields = fieldsOf(change, operation, values);
-    const entered = Object.fromEntries(fields.map(field => [field.name, parameterOf(field, values[field.name])]));
+    const entered = Object.fromEntries(
+        fields.map(field => [field.name, enteredValue(change, operation, field, values[field.name])]),
+    );
     const missing = fields.filter(field => field.isRequired && entered[field.name] === undefined);
     const request = { ...change.fixed, ...(change.toRequest?.(entered) ?? entered) };
     // The plan is not refreshed behind the user's back. It is made again after a failed attempt.
@@ -94,39 +134,40 @@ function ChangeForm({ change, close }) {
     const planned = usePlan(operation.id, isPlannable ? request : null, { isCostly: true, delayMs });
     const plan = planned.data;
 
-    const onSubmit = async (/** @type {Event} */ event) => {
-        event.preventDefault();
-        if (!plan) return;
+    const isDanger = isDestructive(operation.id, request);
+    // The request for which Enter was pressed before its plan had arrived.
+    const [early, setEarly] = useState('');
+
+    const submit = async (/** @type {PlanView} */ plan) => {
+        setEarly('');
         setAttempt({ isBusy: true });
-        const notify = newToast();
         try {
             const options = {
                 if_unchanged: plan.token,
                 reason: reason || undefined,
                 no_wait: !operation.command.includes('--no-wait') || undefined,
             };
-            const follow = await prepareToFollow(change.title, operation.id, request, plan);
-            const result = await (await sendRequest(operation.id, { ...request, ...options })).json();
-            // A new note may have a password that is never shown again.
-            const notes = result.notes?.filter((/** @type {string} */ note) => !plan.notes.includes(note)) ?? [];
-            // An operation that creates an object answers with that object, even while it is starting.
-            const isPending = result.code === PENDING || Boolean(result.state?.endsWith('Pending'));
-            const message = result.message ?? (isPending ? `Starting ${result.name}` : 'The change was applied');
-            const unseen = form.current ? [] : notes;
-            notify([message, ...unseen].join('. '), isPending ? 'busy' : 'good');
-            if (isPending)
-                follow().then(({ text, isFailure }) =>
-                    notify([text, ...unseen].join('. '), isFailure ? 'bad' : 'good'),
-                );
+            const notes = await applyPlan(change, request, options, plan, () => form.current !== null);
             if (form.current && notes.length > 0) setAttempt({ notes });
             else if (form.current) close();
             change.onApplied?.(request);
         } catch (error) {
             if (form.current) setAttempt({ error: refusalOf(error) });
-            else notify(`${change.title} has failed: ${refusalOf(error).message}`, 'bad');
+            else newToast()(`${change.title} has failed: ${refusalOf(error).message}`, 'bad');
         }
         refreshQueries();
     };
+    const onSubmit = (/** @type {Event} */ event) => {
+        event.preventDefault();
+        if (plan) submit(plan);
+        // A destructive plan has to be seen, and so has the one that replaces a refused plan.
+        else if (isPlannable && !isDanger && !attempt.error) setEarly(JSON.stringify(request));
+    };
+    useEffect(() => {
+        if (!early || !(plan || planned.error)) return;
+        if (plan && early === JSON.stringify(request)) submit(plan);
+        else setEarly('');
+    }, [early, plan, planned.error]);
     if (attempt.notes) return [h('pre', { role: 'alert' }, attempt.notes.join('\n')), button('Close', () => close())];
 
     const input = (/** @type {Field} */ field) =>
@@ -139,7 +180,6 @@ function ChangeForm({ change, close }) {
     const isPrimary = (/** @type {Field} */ it) =>
         it.isRequired || change.form || change.only || change.primary?.includes(it.name);
     const others = fields.filter(field => !isPrimary(field));
-    const isDanger = isDestructive(operation.id, request);
     const waitsFor = attempt.isBusy
         ? 'Applying …'
         : missing.length > 0 && `The plan needs: ${missing.map(labelOf).join(', ')}`;

@@ -17,8 +17,9 @@ export const isBinary = ({ syntax }) => syntax === 'BINARY' || syntax === 'SECUR
 export const isEditable = property => !property.read_only && !isBinary(property);
 
 /** Returns the parameter for a request, or undefined for an empty field. @param {Field} field @param {any} value */
-export function parameterOf({ type, mayBeEmpty }, value) {
-    const given = Array.isArray(value) ? value.filter(item => item.trim()) : value;
+export function parameterOf({ name, type, mayBeEmpty, isPositional, valueName }, value) {
+    const isName = typeof value === 'string' && (isPositional || name === 'name') && valueName !== 'TEXT';
+    const given = Array.isArray(value) ? value.filter(item => item.trim()) : isName ? value.trim() : value;
     if (!given || given.length === 0) return mayBeEmpty ? given : undefined;
     // The service explains what is wrong with any other text.
     if (type === 'integer' && /^\d+$/.test(given)) return Number(given);
@@ -87,6 +88,17 @@ function suggestionsFor({ suggestions, valueName = '' }) {
     return valueName.startsWith('GROUP') ? groupsByName().map(group => group.name) : [];
 }
 
+/** @param {(text: string) => void} onLoad */
+function fileChooser(onLoad) {
+    const onChange = async (/** @type {any} */ { target }) => {
+        const bytes = await target.files[0]?.bytes();
+        // Windows PowerShell saves UTF-16, with a byte order mark.
+        const encoding = { 255: 'utf-16le', 254: 'utf-16be' }[Number(bytes?.[0])];
+        if (bytes) onLoad(new TextDecoder(encoding).decode(bytes));
+    };
+    return h('input', { type: 'file', 'aria-label': 'Choose a file', onChange });
+}
+
 /** @param {Props} props @param {Record<string, any>} attributes */
 function control({ field, value, onChange }, attributes) {
     const onInput = (/** @type {any} */ event) =>
@@ -108,7 +120,7 @@ function control({ field, value, onChange }, attributes) {
     }
     if (field.type === 'boolean')
         return h('input', { ...attributes, type: 'checkbox', checked: Boolean(value), onChange: onInput });
-    if (field.type === 'text') return h('textarea', { ...text, rows: 8 });
+    if (field.type === 'text') return [h('textarea', { ...text, rows: 8 }), field.isFile && fileChooser(onChange)];
     if (field.type !== 'array' && field.type !== 'object')
         return h(
             'input',

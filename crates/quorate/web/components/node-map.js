@@ -1,8 +1,8 @@
 // The picture of the cluster: each node with its groups, and the votes.
 
-import { badge, counted, tone, workloadBadge } from '../format.js';
+import { badge, counted, nodeBadge, tone, workloadBadge } from '../format.js';
 import { panelLink, panelUrl } from '../router.js';
-import { byName, cluster, isQuorumLost, isStateStale } from '../state.js';
+import { byName, cluster, isQuorumLost, isStateStale, outage } from '../state.js';
 import { h } from '../vendor/preact.js';
 import { nodeColour } from './timeline.js';
 
@@ -18,7 +18,11 @@ export function nodeMap() {
         const groups = byOwner.get(node.name) ?? [];
         return h(
             'li',
-            { key: node.id, 'data-tone': tone(node.state), style: isCompact ? undefined : nodeColour(node.name) },
+            {
+                key: node.id,
+                'data-tone': outage ? 'off' : tone(node.state),
+                style: isCompact ? undefined : nodeColour(node.name),
+            },
             isCompact ? tile(node, groups, most) : card(node, groups),
         );
     };
@@ -44,7 +48,7 @@ function card(node, groups) {
             'div',
             { class: 'title' },
             h('strong', null, panelLink('node', node.name)),
-            badge(node.state),
+            nodeBadge(node.state),
             h('small', { class: 'quiet' }, votesOf(node)),
         ),
         h('ul', { class: 'node-groups' }, visible.slice(0, GROUPS_PER_CARD).map(chip)),
@@ -66,7 +70,7 @@ function tile(node, groups, most) {
         h(
             'div',
             { class: 'quiet' },
-            node.state !== 'Up' ? badge(node.state) : failed ? badge(counted(failed, 'problem')) : count,
+            node.state !== 'Up' ? nodeBadge(node.state) : failed ? badge(counted(failed, 'problem')) : count,
         ),
         h(
             'div',
@@ -91,7 +95,7 @@ export function voteBar({
     const box = (/** @type {string} */ name) =>
         h(
             'span',
-            { 'data-tone': up.includes(name) ? 'good' : 'bad' },
+            { 'data-tone': outage ? 'off' : up.includes(name) ? 'good' : 'bad' },
             name,
             name === second && ' (2 votes)',
             !up.includes(name) && ' down',
@@ -100,7 +104,9 @@ export function voteBar({
         'p',
         { class: 'votes' },
         voters.map(box),
-        witness?.votes && h('span', { 'data-tone': 'off', title: witness.place }, 'witness'),
+        witness?.failure
+            ? h('span', { 'data-tone': 'bad', title: witness.failure }, 'witness failed')
+            : witness?.votes && h('span', { 'data-tone': outage ? 'off' : 'good', title: witness.place }, 'witness'),
         ` Quorum needs ${needed} of ${counted(votes, 'vote')}.`,
         !isQuorumLost() && decisive.length > 0 && h('strong', null, ` Losing ${decisive.join(' or ')} would break it.`),
     );

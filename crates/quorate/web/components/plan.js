@@ -5,6 +5,7 @@ import { h } from '../vendor/preact.js';
 import { hint, table } from './elements.js';
 
 const ROWS_MAX = 200;
+const ACCESS_LIST = 'Security Descriptor';
 /** @type {Record<string, string>} */
 const VERBS = { made: 'New', changed: 'Change to', deleted: 'Deletion of' };
 
@@ -58,15 +59,17 @@ export function changeList(objects) {
             `${VERBS[fate]} ${kind.replace('_', ' ')} `,
             h('strong', null, name),
             fate !== 'deleted' &&
-                values.map(({ name, before, after }) =>
-                    h(
+                values.map(({ name, text, ...value }) => {
+                    // Only the text has the accounts of an access list.
+                    const [before, after] = name === ACCESS_LIST ? text.split(' -> ') : [value.before, value.after];
+                    return h(
                         'div',
                         null,
                         `${name}: `,
                         fate === 'changed' && [h('del', null, shown(before)), ' → '],
                         h('ins', null, shown(after)),
-                    ),
-                ),
+                    );
+                }),
         );
     return [h('ul', { class: 'changes' }, objects.slice(0, ROWS_MAX).map(item)), remainder(objects)];
 }

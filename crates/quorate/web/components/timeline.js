@@ -53,13 +53,22 @@ export function timelineChart(periods, spanMs) {
         : h('div', { class: 'timeline' }, rows, h('div', { class: 'axis quiet' }, ticks, h('span', null, 'now')));
 }
 
-/** The latest moves, each with its cause and phases. @param {PeriodView[]} periods @param {number} limit */
+/** The latest moves and failures, each with its cause, downtime and phases. @param {PeriodView[]} periods @param {number} limit */
 export function failoverList(periods, limit) {
     const moves = periods
+        .map((it, nth) => ({ ...it, down: periods[nth - 1]?.group_id === it.group_id ? periods[nth - 1].end : null }))
         .filter(period => period.cause)
         .toSorted((a, b) => Date.parse(b.start ?? '') - Date.parse(a.start ?? ''));
-    const item = (/** @type {PeriodView} */ it) =>
-        h('li', null, timestamp(it.start), ` ${it.cause}`, ruleLink(it.rule), phaseBar(it.phases));
+    const item = (/** @type {(typeof moves)[0]} */ { down, start, cause, rule, phases }) =>
+        h(
+            'li',
+            null,
+            timestamp(down ?? start),
+            ` ${cause}`,
+            down && start && ` It was down for ${duration(Date.parse(start) - Date.parse(down))}.`,
+            ruleLink(rule),
+            phaseBar(phases),
+        );
     return h('ol', { class: 'failovers' }, moves.slice(0, limit).map(item));
 }
 

@@ -7,7 +7,7 @@ import { button } from './elements.js';
 /** Only a success disappears by itself. */
 const SUCCESS_MS = 8_000;
 
-/** @typedef {(text: string, tone: 'busy' | 'good' | 'bad') => void} Notify */
+/** @typedef {(text: string, tone: 'busy' | 'good' | 'warning' | 'bad') => void} Notify */
 
 /** @type {(key: symbol, toast?: { text: string, tone: string }) => void} */
 let update = () => {};

@@ -7,7 +7,7 @@ import { whenLoaded } from '../components/messages.js';
 import { planSummary } from '../components/plan.js';
 import { Properties } from '../components/properties.js';
 import { TrendCharts } from '../components/trends.js';
-import { badge, counted, workloadBadge } from '../format.js';
+import { counted, nodeBadge, workloadBadge } from '../format.js';
 import { closePanel, panelLink } from '../router.js';
 import { findNode, groupsByName, nodeNames } from '../state.js';
 import { h } from '../vendor/preact.js';
@@ -23,7 +23,7 @@ export function NodePanel({ name, tab }) {
     const mayDrain = node.state === 'Up' || (node.state === 'Paused' && groups.length > 0);
     const targets = nodeNames(it => it.state === 'Up' && it !== node);
     return [
-        panelTitle(node.name, badge(node.state), `, ${counted(groups.length, 'group')} on this node`),
+        panelTitle(node.name, nodeBadge(node.state), `, ${counted(groups.length, 'group')} on this node`),
         actionBar(
             mayDrain &&
                 targets.length > 0 &&

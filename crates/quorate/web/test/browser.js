@@ -25,7 +25,8 @@ export async function open(url, home = process.env.HOME) {
         args: FLAGS,
         env: { ...process.env, HOME: home },
     });
-    const page = await browser.newPage({ viewport: { width: 1360, height: 720 }, colorScheme: 'light' });
+    const context = await browser.newContext({ viewport: { width: 1360, height: 720 }, colorScheme: 'light' });
+    const page = await context.newPage();
     page.setDefaultTimeout(PATIENCE_MS);
     /** @type {string[]} */
     const complaints = [];
@@ -51,6 +52,17 @@ export const quorate = (...words) => {
     });
     return text ? JSON.parse(text) : null;
 };
+
+/** Returns a home directory whose user trusts the cluster's CA. */
+export function homeWithCa() {
+    const store = `${process.env.QUORATE_CLUSTER}/home/.pki/nssdb`;
+    mkdirSync(store, { recursive: true });
+    execFileSync('certutil', ['-d', `sql:${store}`, '-N', '--empty-password']);
+    execFileSync('certutil', ['-d', `sql:${store}`, '-A', '-a', '-t', 'C,,', '-n', 'cluster'], {
+        input: quorate('web', 'ca-certificate').certificate,
+    });
+    return `${process.env.QUORATE_CLUSTER}/home`;
+}
 
 /**
  * Fails if axe has a serious finding, in light or dark.

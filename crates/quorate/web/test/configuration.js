@@ -1,9 +1,8 @@
 // Sets up an empty cluster by keyboard, over HTTPS, in a browser that trusts the cluster's CA.
 
 import assert from 'node:assert/strict';
-import { execFileSync } from 'node:child_process';
 import { mkdirSync, writeFileSync } from 'node:fs';
-import { checkAccess, open, picture, quorate } from './browser.js';
+import { checkAccess, homeWithCa, open, picture, quorate } from './browser.js';
 import { activate, apply, change, fill, navigate, openObject, outcome, press, readPlan, tabTo } from './keyboard.js';
 
 const FOLDER = String(process.env.QUORATE_CLUSTER);
@@ -34,16 +33,6 @@ assert.deepEqual(
     [],
 );
 await browser.close();
-
-function homeWithCa() {
-    const store = `${FOLDER}/home/.pki/nssdb`;
-    mkdirSync(store, { recursive: true });
-    execFileSync('certutil', ['-d', `sql:${store}`, '-N', '--empty-password']);
-    execFileSync('certutil', ['-d', `sql:${store}`, '-A', '-a', '-t', 'C,,', '-n', 'cluster'], {
-        input: quorate('web', 'ca-certificate').certificate,
-    });
-    return `${FOLDER}/home`;
-}
 
 /** @param {string} where */
 async function checkPage(where) {
@@ -299,7 +288,13 @@ async function logOut() {
     const other = await browser.newPage({ storageState: await page.context().storageState() });
     await other.goto(page.url());
     await other.getByRole('button', { name: 'Log out' }).waitFor();
+    // Another tab of the same browser shares the key itself.
+    const tab = await page.context().newPage();
+    await tab.goto(page.url());
+    await tab.getByRole('button', { name: 'Log out' }).waitFor();
     await leave();
+    await tab.getByText('Log in with a token').waitFor();
+    await tab.close();
     await other.getByText('Your session is no longer valid').waitFor();
     await other.close();
     await page.evaluate(copy => localStorage.setItem('quorate-session', copy), copy);

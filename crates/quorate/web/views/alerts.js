@@ -36,7 +36,8 @@ const fieldNames = method => ['alert', ...METHODS[method], 'on', 'for', 'at_most
 
 export function AlertsView() {
     const [alerts, deliveries, faults] = [
-        useQuery('alert-list'),
+        // The end of a silence causes no event.
+        useQuery('alert-list', {}, { pollMs: 5_000 }),
         useQuery('alert-log', {}, { pollMs: 5_000 }),
         useQuery('health-list'),
     ];
@@ -72,23 +73,13 @@ function alertActions(it) {
     };
     const fields = { ...LABELS, webhook: { fallback: 'unchanged' } };
     return actionBar(
-        action('Edit', 'alert-set', object, {
-            only: fieldNames(it.way),
-            fields,
-            values,
-            toRequest: entered => ({ ...entered, for: entered.for ?? [''] }),
-        }),
+        action('Edit', 'alert-set', object, { only: fieldNames(it.way), fields, values }),
         it.enabled && action('Test', 'alert-test', object),
         it.enabled &&
             (it.silenced_until
                 ? action('End the silence', 'alert-silence', { ...object, for: '0' })
                 : action('Silence', 'alert-silence', object, { values: { for: '1h' } })),
-        action(
-            it.enabled ? 'Disable' : 'Enable',
-            'alert-set',
-            { ...object, enable: !it.enabled, disable: it.enabled },
-            { form: [] },
-        ),
+        action(it.enabled ? 'Disable' : 'Enable', 'alert-set', { ...object, enable: !it.enabled }, { form: [] }),
         action('Delete', 'alert-delete', object),
     );
 }

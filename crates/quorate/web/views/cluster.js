@@ -1,11 +1,14 @@
 // The cluster itself: quorum and witness, rolling updates, secrets and properties.
 
+import { isPermitted, sendRequest } from '../api/operations.js';
 import { useQuery } from '../api/query.js';
+import { refusalOf } from '../api/session.js';
 import { action, actionBar } from '../components/actions.js';
-import { facts, hint, section, table } from '../components/elements.js';
+import { button, facts, hint, section, table } from '../components/elements.js';
 import { whenLoaded } from '../components/messages.js';
 import { voteBar } from '../components/node-map.js';
 import { Properties } from '../components/properties.js';
+import { newToast } from '../components/toasts.js';
 import { counted, timestamp } from '../format.js';
 import { cluster, nodeNames } from '../state.js';
 import { h } from '../vendor/preact.js';
@@ -31,9 +34,29 @@ export function ClusterView() {
         section(
             'Settings',
             h(Properties, { kind: 'cluster', object: {} }),
-            action('Apply a file', 'apply', {}, { primary: ['prune'] }),
+            isPermitted('export') && button('Download the configuration', download),
+            action(
+                'Apply a file',
+                'apply',
+                {},
+                { primary: ['prune', 'restart'], fields: { content: { isFile: true } } },
+            ),
         ),
     ];
+}
+
+/** JSON is YAML, so `quorate apply` reads the file too. */
+async function download() {
+    try {
+        const file = await (await sendRequest('export', {})).blob();
+        const link = document.createElement('a');
+        link.href = URL.createObjectURL(file);
+        link.download = `${cluster.service?.cluster}.json`;
+        link.click();
+        URL.revokeObjectURL(link.href);
+    } catch (error) {
+        newToast()(`The download has failed: ${refusalOf(error).message}`, 'bad');
+    }
 }
 
 /** @param {QuorumView} quorum */
@@ -50,7 +73,11 @@ function quorumSection(quorum) {
         : 'There is no witness.';
     return section(
         'Quorum',
-        [voteBar(quorum), h('p', null, description)],
+        [
+            voteBar(quorum),
+            h('p', null, description),
+            witness?.failure && h('p', { class: 'refused', role: 'alert' }, `It has failed on ${witness.failure}`),
+        ],
         action('Set the witness', 'quorum-set', {}, { alternatives }),
         witness &&
             action('Remove the witness', 'quorum-set', { none: true }, { title: 'Remove the witness', form: [] }),

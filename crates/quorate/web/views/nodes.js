@@ -1,7 +1,7 @@
 // The Nodes view.
 
 import { Grid } from '../components/grid.js';
-import { badge } from '../format.js';
+import { nodeBadge } from '../format.js';
 import { currentRoute, openPanel } from '../router.js';
 import { cluster, groupsByName } from '../state.js';
 import { h } from '../vendor/preact.js';
@@ -16,7 +16,7 @@ export function NodesView() {
     /** @type {Column<NodeRow>[]} */
     const columns = [
         { name: 'Node', class: 'name', cell: node => node.name },
-        { name: 'State', class: 'now', cell: node => badge(node.state) },
+        { name: 'State', class: 'now', cell: node => nodeBadge(node.state) },
         { name: 'Groups', class: 'number', cell: node => count(node, () => true) },
         { name: 'Problems', class: 'number', cell: node => count(node, group => Boolean(group.problem)) },
         { name: 'Vote', class: 'now', cell: node => (node.is_leader ? 'leader' : node.is_voter ? 'voter' : '') },

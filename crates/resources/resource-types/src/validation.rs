@@ -6,7 +6,7 @@ use crate::context::resource_limit::ResourceLimit;
 use crate::exec::command_line::split_command_line;
 use crate::exec::{health_check, process_settings};
 use crate::types::{container, file_share, generic_application, ip_address, physical_disk, postgresql};
-use model::{Subnet, property, secret};
+use model::{Subnet, fold, secret};
 use resource_schema::ocf::AgentName;
 use resource_schema::{ADDRESS_TYPES, Start, check_service_name, types as schema};
 
@@ -25,10 +25,16 @@ const VIRTUAL_MACHINE: &str = schema::virtual_machine::TYPE.implementation;
 /// any order. `subnets` are the cluster's networks.
 pub fn check_property(start: &Start, name: &str, subnets: &[Subnet]) -> Result<(), Failure> {
     let Some(known) = resource_schema::find(&start.type_name) else { return Ok(()) };
-    let Some(name) = property::find(known.private, name).map(|row| row.name) else { return Ok(()) };
+    let Some(name) = known.properties().map(|row| row.name).find(|known| fold::equals(known, name)) else {
+        return Ok(());
+    };
     let text = start.text(name);
     if name == schema::libvirt_domain::DOMAIN_XML && !text.is_empty() {
         libvirt::Definition::parse(text)?.storage()?;
+    }
+    // A task that is online has no start at which it could fail.
+    if known.implementation == TASK && ["Schedule", "CommandLine"].contains(&name) && text.trim().is_empty() {
+        Err(ConfigError::invalid(format!("{name} of a task cannot be empty; to suspend the task, take it offline")))?;
     }
     if start.list(name).is_empty() || secret::references(text).next().is_some() {
         return Ok(());

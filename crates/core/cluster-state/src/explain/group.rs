@@ -53,6 +53,11 @@ impl State {
         if let Some(waiting) = waiting {
             return format!("{prefix}, because {}.", self.describe_wait(waiting));
         }
+        if let Some(fault) = self.outage(id).filter(|_| state == GroupState::Online) {
+            return format!(
+                "{prefix}. Its primary takes no commits, because {fault}. It stays until other replicas are known to be well."
+            );
+        }
         if matches!(state, GroupState::Online | GroupState::Pending) {
             return format!("{prefix}.");
         }
@@ -296,8 +301,10 @@ impl State {
             _ if self.config.is_copy(config.id) => {
                 Statement::new("It is a copy, and never leaves its node.").with_rule("policies 33.4")
             }
-            _ if !others => Statement::new("It has nowhere to go if its owner fails: no other node is up.")
-                .with_rule("policies 9.5"),
+            _ if !others => {
+                Statement::new("It has nowhere to go if its owner fails: every other node is down or paused.")
+                    .with_rule("policies 9.5")
+            }
             0 if failover_limit(config, self.config.nodes.len()) == 0 => {
                 Statement::new("It does not fail over when a resource fails: its limit is 0.")
                     .with_rule("policies 6.12")

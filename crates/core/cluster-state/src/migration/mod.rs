@@ -56,6 +56,14 @@ impl Apply<'_> {
         if level == 4 {
             self.add_level_4();
         }
+        if level == 5 {
+            // A group in which only providers run is PartialOnline from now on.
+            let is_stale = |id: &&model::GroupId| {
+                self.state.group(**id).state == model::GroupState::Offline
+                    && self.state.top_level_state(**id) != self.state.group_state(**id)
+            };
+            self.dirty.extend(Vec::from_iter(self.state.config.groups.keys().filter(is_stale).copied()));
+        }
         self.hasten_retries();
     }
 

@@ -17,8 +17,9 @@ pub use node_loss::NodeLoss;
 use crate::command::{Command, Entry, LogCommand, MemberCommand};
 use crate::outcome::{Event, Reply};
 use crate::state::State;
-use model::{ClusterTime, LocalTime, NodeId, Refusal, Refused, WallTime, Win32Code, message};
+use model::{ClusterTime, GroupId, LocalTime, NodeId, Refusal, Refused, WallTime, Win32Code, message};
 use simulation::Simulation;
+use std::collections::BTreeMap;
 
 /// One hypothetical action. Nodes are given by name or id.
 #[derive(Clone, PartialEq, Debug)]
@@ -46,7 +47,7 @@ pub struct DryRun {
     /// Time until the cluster is stable; `None` if the duration of a resource is unknown.
     pub duration_ms: Option<u64>,
     pub is_stable: bool,
-    /// A hash that is equal for plans with the same outcome, regardless of durations.
+    /// A hash that is equal for plans whose steps have the same effect, regardless of durations.
     pub fingerprint: u64,
     /// The resulting state.
     pub state: State,
@@ -57,18 +58,38 @@ impl State {
     /// refusal of the first step that would be refused.
     pub fn dry_run(&self, steps: &[PlanStep], wall: WallTime) -> Result<DryRun, Refusal> {
         let now = self.as_of(wall);
-        let mut simulation = Simulation::new(&now);
+        let mut plan = now.simulate(steps)?;
+        // What is under way anyway, such as the restarts of a failing resource, is no effect of the steps.
+        let mut meanwhile = Simulation::new(&now);
+        meanwhile.settle();
+        let others = meanwhile.changes.groups(&meanwhile.state, &[]);
+        if others.is_empty() && meanwhile.state.next_event == now.next_event {
+            return Ok(plan);
+        }
+        // A step that needs the unsettled state, such as the cancellation of a move, has all of it as its effect.
+        let Ok(own) = meanwhile.state.simulate(steps) else { return Ok(plan) };
+        plan.fingerprint = own.fingerprint;
+        let mut unaffected: BTreeMap<GroupId, _> = others.iter().map(|it| (it.id, (&it.to, it.after))).collect();
+        for group in &own.groups {
+            unaffected.remove(&group.id);
+        }
+        plan.groups.retain(|it| unaffected.get(&it.id) != Some(&(&it.to, it.after)));
+        Ok(plan)
+    }
+
+    fn simulate(&self, steps: &[PlanStep]) -> Result<DryRun, Refusal> {
+        let mut simulation = Simulation::new(self);
         let (mut reply, mut is_stable) = (Reply::Done, true);
         for step in steps {
             reply = simulation.step(step)?;
             is_stable = simulation.settle();
         }
-        let events = simulation.state.events_after(now.next_event - 1, usize::MAX);
+        let events = simulation.state.events_after(self.next_event - 1, usize::MAX);
         let groups = simulation.changes.groups(&simulation.state, &events);
         Ok(DryRun {
             reply,
             fingerprint: fingerprint::of(&groups, &events),
-            duration_ms: simulation.changes.is_timed().then(|| simulation.now().since_ms(now.time)),
+            duration_ms: simulation.changes.is_timed().then(|| simulation.now().since_ms(self.time)),
             groups,
             events,
             is_stable,

@@ -50,7 +50,7 @@ impl State {
             gate.due = Some(settled);
             return Verdict::Pending;
         }
-        let stopped = groups.iter().find(|group| self.group_state(**group) == GroupState::Offline);
+        let stopped = groups.iter().find(|group| self.top_level_state(**group) == GroupState::Offline);
         let problem = stopped.map(|group| self.describe_group(*group, "does not run")).or_else(|| {
             let node = workloads.node?;
             let check = checks.iter().find(|check| !self.check_passes(node, &check.name))?;

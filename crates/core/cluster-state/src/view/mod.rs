@@ -309,9 +309,24 @@ impl State {
         ids.map(|id| id.trim().to_owned()).filter(|id| !id.is_empty()).collect()
     }
 
-    /// Computes a group's state from its resources; the first matching rule wins. Returns Unknown for a group that does
-    /// not exist.
+    /// Computes a group's state from its resources. Returns Unknown for a group that does not exist.
     pub fn group_state(&self, group: GroupId) -> GroupState {
+        let is_online =
+            |id: &ResourceId| self.resource_runtime(*id).is_some_and(|it| it.state == ResourceState::Online);
+        match self.top_level_state(group) {
+            GroupState::Offline
+                if self.resources_of(group).iter().any(is_online)
+                    && self.version().supports(model::Feature::ServingProviders) =>
+            {
+                GroupState::PartialOnline
+            }
+            state => state,
+        }
+    }
+
+    /// Like [`State::group_state`], but Offline while only providers run, as a disk does without its application. The
+    /// first matching rule wins.
+    pub(crate) fn top_level_state(&self, group: GroupId) -> GroupState {
         let Some(config) = self.config.groups.get(&group) else { return GroupState::Unknown };
         if self.is_being_copied(group) || self.waits_for_owner_until(group).is_some() {
             return GroupState::Pending;

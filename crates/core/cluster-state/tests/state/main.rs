@@ -1,5 +1,6 @@
 //! Tests of the state machine through its public interface: policy cases, random histories and limits.
 
+mod archive;
 mod case_error;
 mod cases;
 mod config_commands;

@@ -33,14 +33,16 @@ pub struct DesiredConfig {
     pub unpruned: usize,
     /// The groups that the file brings online (`true`) or offline, by name.
     pub group_states: BTreeMap<String, bool>,
+    /// The ids of the groups that the file wants online, and that are meant to be online already.
+    pub online_groups: BTreeSet<String>,
     /// The parts of the file that cannot be applied to this cluster, and were skipped.
     pub warnings: Vec<String>,
 }
 
 impl From<Hive> for DesiredConfig {
     fn from(hive: Hive) -> DesiredConfig {
-        let (positions, unpruned, group_states, warnings) = Default::default();
-        DesiredConfig { hive, positions, unpruned, group_states, warnings }
+        let (positions, unpruned, group_states, online_groups, warnings) = Default::default();
+        DesiredConfig { hive, positions, unpruned, group_states, online_groups, warnings }
     }
 }
 
@@ -78,12 +80,13 @@ pub fn desired_config(
         prune,
         unpruned: 0,
         group_states: BTreeMap::new(),
+        online_groups: BTreeSet::new(),
         warnings: Vec::new(),
         new_id,
     };
     builder.apply_file(&file, is_whole_cluster)?;
-    let Builder { hive, positions, unpruned, group_states, warnings, .. } = builder;
-    Ok(DesiredConfig { hive, positions, unpruned, group_states, warnings })
+    let Builder { hive, positions, unpruned, group_states, online_groups, warnings, .. } = builder;
+    Ok(DesiredConfig { hive, positions, unpruned, group_states, online_groups, warnings })
 }
 
 struct Builder<'a> {
@@ -96,6 +99,7 @@ struct Builder<'a> {
     prune: bool,
     unpruned: usize,
     group_states: BTreeMap<String, bool>,
+    online_groups: BTreeSet<String>,
     warnings: Vec<String>,
     new_id: &'a mut dyn FnMut() -> Guid,
 }
@@ -258,12 +262,16 @@ impl Builder<'_> {
     /// Handles a value that the file does not mention: deletes it when pruning, and counts it otherwise.
     fn prune_value(&mut self, path: &str, name: &str) {
         match self.hive.value(path, name) {
-            None => return,
-            Some(Value::MultiSz(list)) if list.is_empty() => return,
-            Some(Value::Sz(text)) if text.is_empty() => return,
-            Some(_) => {}
+            Some(Value::MultiSz(list)) if list.is_empty() => {}
+            Some(Value::Sz(text)) if text.is_empty() => {}
+            _ => self.prune_setting(path, name),
         }
+    }
+
+    /// Like [`Builder::prune_value`], for a value that an export shows even if it is empty.
+    fn prune_setting(&mut self, path: &str, name: &str) {
         match self.prune {
+            _ if self.hive.value(path, name).is_none() => {}
             true => drop(self.hive.delete_value(path, name, NOW)),
             false => self.unpruned += 1,
         }

@@ -50,7 +50,7 @@ impl Builder<'_> {
                 None if has_new_probe && (PROBES.contains(row) || *row == node_check::USER) => {
                     self.set(&path, row.name, None, name.position)?
                 }
-                None => self.prune_value(&path, row.name),
+                None => self.prune_setting(&path, row.name),
             }
         }
         self.hive.key(&path).map_or(Err(InvalidCheck::ProbeCount), NodeCheck::read).map(drop).map_err(invalid)

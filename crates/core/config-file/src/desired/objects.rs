@@ -89,10 +89,11 @@ impl Builder<'_> {
             }
             None => self.prune_value(&item.path, keys::PREFERRED_OWNERS),
         }
-        if let Some(online) = item.fields.get("online").map(|node| file_format::switch(node, "online")).transpose()?
-            && online != self.current.key(&item.path).is_some_and(stored::is_online)
-        {
-            self.group_states.insert(item.name.to_owned(), online);
+        let is_online = self.current.key(&item.path).is_some_and(stored::is_online);
+        match item.fields.get("online").map(|node| file_format::switch(node, "online")).transpose()? {
+            Some(online) if online != is_online => drop(self.group_states.insert(item.name.to_owned(), online)),
+            Some(true) => drop(self.online_groups.insert(item.id.clone())),
+            _ => {}
         }
         self.providers(item, keys::GROUPS, "group")?;
         self.set_reference(item, "dependsOnSet", keys::DEPENDS_ON_SET, keys::GROUP_SETS, "group set")?;

@@ -42,7 +42,7 @@ impl Builder<'_> {
         for setting in schema.settings(key).0 {
             let resolved = setting.resolved;
             if !mentioned.contains(&(resolved.scope, fold(&resolved.name))) {
-                self.prune_value(&path_of(item, resolved.scope), &resolved.name);
+                self.prune_setting(&path_of(item, resolved.scope), &resolved.name);
             }
         }
         Ok(())

@@ -95,7 +95,7 @@ impl Builder<'_> {
                 Some(node) if node.is_null() => self.set(&path, value_name, None, node.position)?,
                 Some(node) => self.set(&path, value_name, Some(self.alert_value(field, node)?), node.position)?,
                 None if value_name == alert::HOST => {}
-                None => self.prune_value(&path, value_name),
+                None => self.prune_setting(&path, value_name),
             }
         }
         if [alert::COMMAND, alert::HOST, alert::MAIL].iter().filter(|way| self.hive.value(&path, way).is_some()).count()

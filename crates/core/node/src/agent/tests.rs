@@ -184,6 +184,7 @@ fn start_requires_host_lease_and_grant_index() {
 #[test]
 fn attempt_stopped_before_start_never_starts() {
     let mut fixture = Fixture::new();
+    fixture.apply(Command::Resource(ResourceCommand::RemovePossibleOwner { resource: "r".into(), node: "n2".into() }));
     assert_eq!(fixture.online(), []);
     assert_eq!(fixture.advance(PENDING_TIMEOUT_MS), [], "it has been pending for too long and is to be ended");
     assert_eq!(fixture.due(), [(1, ReportStatus::Gone)]);

@@ -36,6 +36,20 @@ pub const TYPE: BuiltInType = BuiltInType {
         )
         .unit("ms"),
     ],
+    reconfigurable: &[
+        "CommandLine",
+        "CurrentDirectory",
+        ENVIRONMENT.name,
+        GROUP.name,
+        LIMITS.name,
+        RUN_TIMEOUT,
+        SCHEDULE,
+        SHELL.name,
+        STOP_SIGNAL,
+        TERMINATE_DELAY,
+        TIME_ZONE,
+        USER.name,
+    ],
     controls: &[crate::control_codes::RUN_TASK],
     can_be_copied: true,
     ..BuiltInType::new("Scheduled Task", "scheduled-task", SAFEGUARDS)

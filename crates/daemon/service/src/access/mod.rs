@@ -120,6 +120,11 @@ impl Access {
                 Err(Refusal::new(Win32Code::ERROR_ACCESS_DENIED, "This token has expired")
                     .next("sudo quorate access token --help"))
             }
+            // A grant would revive a token that may have been stolen.
+            Principal::Remote { key: Some(_), .. } if !rights.allows(Rights::READ) => {
+                let message = "This token is revoked, or belongs to another cluster; ask for a new one";
+                Err(Refusal::new(Win32Code::ERROR_ACCESS_DENIED, message).next("sudo quorate access token --help"))
+            }
             _ => Err(access_denied(principal, required)),
         }
     }

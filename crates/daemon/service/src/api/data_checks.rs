@@ -26,11 +26,11 @@ const COPY_POLL: Duration = Duration::from_millis(100);
 
 pub(super) enum Question {
     /// Whether the node has the data of the resource.
-    HasData(ResourceId, DataInUse, NodeId),
+    Data(ResourceId, DataInUse, NodeId),
     /// Whether the primary of a replicated resource has unlogged rows.
-    HasUnloggedRows(ResourceId, NodeId),
+    UnloggedRows(ResourceId, NodeId),
     /// Whether a standby has the slots of the primary.
-    HasSlots { original: ResourceId, primary: NodeId, standby: NodeId },
+    Slots { original: ResourceId, primary: NodeId, standby: NodeId },
 }
 
 pub(super) fn questions(state: &State, command: &Command) -> Vec<Question> {
@@ -71,7 +71,7 @@ pub(super) fn questions(state: &State, command: &Command) -> Vec<Question> {
     let target = |group: GroupId| Some(after.group_runtime(group)?.moving.as_ref()?.to);
     for group in groups.into_iter().filter(|group| !state.config().is_copy(*group)) {
         for id in state.config().groups[&group].resources.iter().copied() {
-            questions.extend(local_data(state, id).and_then(|data| Some(Question::HasData(id, data, target(group)?))));
+            questions.extend(local_data(state, id).and_then(|data| Some(Question::Data(id, data, target(group)?))));
         }
         let switching = state.replicated_resources_for(group).into_iter().filter(|id| after.is_switching_over(*id));
         for (id, node) in switching.filter_map(|id| Some((id, target(group)?))) {
@@ -91,12 +91,12 @@ fn local_data(state: &State, id: ResourceId) -> Option<DataInUse> {
 
 fn about_slots(state: &State, original: ResourceId, standby: NodeId) -> Option<Question> {
     let primary = primary_to_ask(state, original, postgresql::LEAVE_SLOTS)?;
-    Some(Question::HasSlots { original, primary, standby })
+    Some(Question::Slots { original, primary, standby })
 }
 
 fn about_unlogged_rows(state: &State, original: ResourceId) -> Option<Question> {
     let primary = primary_to_ask(state, original, postgresql::EMPTY_UNLOGGED_TABLES)?;
-    Some(Question::HasUnloggedRows(original, primary))
+    Some(Question::UnloggedRows(original, primary))
 }
 
 /// Returns the node of a database's primary, unless the property `consent` accepts the loss.
@@ -111,7 +111,7 @@ pub(super) async fn check(api: &ClientApi, state: &State, questions: Vec<Questio
     let refusal = |message: String| Refusal::new(Win32Code::ERROR_CLUSTER_RESOURCE_LOCKED_STATUS, message);
     for question in questions {
         match question {
-            Question::HasData(id, data, node) => {
+            Question::Data(id, data, node) => {
                 let (name, DataInUse { path, node: owner, .. }) = (&state.config().resources[&id].name, &data);
                 let request = ControlResourceRequest {
                     resource_type: generic_application::TYPE.name.into(),
@@ -130,7 +130,7 @@ pub(super) async fn check(api: &ClientApi, state: &State, questions: Vec<Questio
                     return Err(refusal(message).next(format!("quorate group show {group}")));
                 }
             }
-            Question::HasSlots { original: id, primary, standby } => {
+            Question::Slots { original: id, primary, standby } => {
                 let slots = match missing_slots(api, id, primary, standby).await {
                     Some(slots) if slots.is_empty() => continue,
                     Some(slots) => Vec::from_iter(slots).join(", "),
@@ -138,13 +138,13 @@ pub(super) async fn check(api: &ClientApi, state: &State, questions: Vec<Questio
                 };
                 let (name, node) = (&state.config().resources[&id].name, node_name(state, standby));
                 let message = format!(
-                    "The clients of the replication slots {slots} of \"{name}\" could not continue on {node}; let physical \
-                     slots catch up, create logical ones with failover, or accept that"
+                    "The clients of the replication slots {slots} of \"{name}\" could not continue on {node}; create \
+                     physical slots there too, create logical ones with failover, or accept that"
                 );
                 let next = format!("quorate resource set {} {}=1", shell_word(name), postgresql::LEAVE_SLOTS);
                 return Err(refusal(message).next(next));
             }
-            Question::HasUnloggedRows(id, primary) => {
+            Question::UnloggedRows(id, primary) => {
                 if !is_answer(api, primary, about_replica(id, HAS_UNLOGGED_ROWS), &[0]).await {
                     let name = &state.config().resources[&id].name;
                     let message = format!(

@@ -9,7 +9,7 @@ use host_proto::host::Start;
 use host_proto::start_to_wire;
 use model::{NodeId, Refusal, ResourceId, Win32Code};
 use proto::client::{ControlResourceReply, ControlResourceRequest};
-use resource_schema::control_codes::{CALL_AGENT, is_internal};
+use resource_schema::control_codes::{CALL_AGENT, RUN_TASK, is_internal};
 
 /// Maximum input size that a resource host accepts.
 const INPUT_BYTES_MAX: usize = 1024 * 1024;
@@ -73,9 +73,15 @@ pub(super) async fn send_to(
 /// is not running.
 pub async fn handle_locally(api: &ClientApi, request: ControlResourceRequest) -> ControlResourceReply {
     let mut published = api.router.latest.get();
-    if open_parameters(&published.state, &request).is_none() {
+    if request.code == RUN_TASK || open_parameters(&published.state, &request).is_none() {
         // This node may not have applied a recent change yet.
         published = api.router.read().await.unwrap_or(published);
+    }
+    // The host hears of changes only from time to time, and a run has to have the latest command.
+    if request.code == RUN_TASK
+        && let Some(start) = request.resource.parse().ok().and_then(|id| published.state.attempt_spec(id))
+    {
+        crate::tasks::online_changes::send(api, start);
     }
     if published.state.hive().value("", "LogResourceControls") == Some(&model::Value::Dword(1)) {
         let ControlResourceRequest { resource, resource_type, code, .. } = &request;

@@ -1,10 +1,12 @@
 //! The Timeline RPC: works out from the retained events where each group ran, and when.
 
+use crate::alerts::topics_of;
 use crate::runtime::display::{node_name, rfc3339};
+use api::alert::Topic;
 use cluster_state::State;
-use cluster_state::outcome::Event;
+use cluster_state::outcome::{Event, Subject};
 use model::message::MessageKind;
-use model::{GroupId, GroupState, ObjectKind, Refusal, WallTime};
+use model::{GroupId, GroupState, ObjectKind, Refusal, ResourceId, WallTime};
 use proto::client::{EventPhase, OnlinePeriod, TimelineReply, TimelineRequest};
 use std::cmp::Reverse;
 use std::collections::BTreeMap;
@@ -12,9 +14,19 @@ use std::collections::BTreeMap;
 pub(super) fn build(state: &State, request: &TimelineRequest) -> Result<TimelineReply, Refusal> {
     let events = state.events_after(0, usize::MAX);
     let mut histories: BTreeMap<GroupId, History> = BTreeMap::new();
-    for event in events.iter().filter(|event| event.subject.kind == ObjectKind::Group) {
-        if let Ok(group) = event.subject.id.parse() {
-            histories.entry(group).or_default().add(event);
+    for event in &events {
+        let Subject { kind, id, name } = &event.subject;
+        let topics = topics_of(event);
+        match kind {
+            ObjectKind::Group => id.parse().into_iter().for_each(|id| histories.entry(id).or_default().add(event)),
+            ObjectKind::Node if topics.contains(&Topic::NodeDown) => {
+                histories.values_mut().filter(|it| it.runs_on(name)).for_each(|it| it.interrupt(event));
+            }
+            ObjectKind::Resource if topics.contains(&Topic::ResourceFailed) => {
+                let resource = id.parse::<ResourceId>().ok().and_then(|id| state.config().resources.get(&id));
+                resource.and_then(|it| histories.get_mut(&it.group)).into_iter().for_each(|it| it.failed = Some(event));
+            }
+            _ => {}
         }
     }
     let mut groups = match request.group.as_str() {
@@ -30,7 +42,7 @@ pub(super) fn build(state: &State, request: &TimelineRequest) -> Result<Timeline
 struct Period<'a> {
     node: String,
     started: Option<&'a Event>,
-    moved: Option<&'a Event>,
+    cause: Option<&'a Event>,
     end: Option<WallTime>,
 }
 
@@ -39,6 +51,8 @@ struct History<'a> {
     periods: Vec<Period<'a>>,
     /// The move after which the group has not started yet, and the node that it left.
     moved: Option<(&'a Event, String)>,
+    /// The loss of its node, or the failure of a resource, since the group last started.
+    failed: Option<&'a Event>,
     was_stopped: bool,
     last_change: u64,
 }
@@ -53,8 +67,11 @@ impl<'a> History<'a> {
                 self.was_stopped = true;
                 self.end_by(event.wall);
             }
-            MessageKind::GroupMoved { from, .. } => {
-                self.moved = Some((event, from.to_string()));
+            MessageKind::GroupMoved { from, .. } | MessageKind::GroupWentAndWaits { from, .. } => {
+                // The first move after a failure names it. Later ones only find a node.
+                if self.failed.is_none() || self.moved.is_none() {
+                    self.moved = Some((event, from.to_string()));
+                }
                 self.end_by(event.wall);
             }
             _ => return,
@@ -62,9 +79,21 @@ impl<'a> History<'a> {
         self.last_change = event.sequence;
     }
 
+    fn runs_on(&self, node: &str) -> bool {
+        self.periods.last().is_some_and(|last| last.end.is_none() && last.node == node)
+    }
+
+    fn interrupt(&mut self, event: &'a Event) {
+        (self.failed, self.last_change) = (Some(event), event.sequence);
+        self.end_by(event.wall);
+    }
+
     fn start(&mut self, event: &'a Event, node: String) {
-        if self.periods.last().is_some_and(|last| last.end.is_none() && last.node == node) {
-            return;
+        let failed = self.failed.take();
+        match failed {
+            Some(failed) => self.end_by(failed.wall),
+            None if self.runs_on(&node) => return,
+            None => {}
         }
         let (moved, from) = self.moved.take().unzip();
         let downtime_ms = event.phases.last().map_or(0, |(_, ms)| u64::from(*ms));
@@ -72,10 +101,10 @@ impl<'a> History<'a> {
         // The first phase of a failover precedes the move, so the group ran there even if that event is gone.
         let has_failed_over = moved.is_some_and(|moved| began < moved.wall) && !self.was_stopped;
         if let Some(node) = from.filter(|_| has_failed_over && self.periods.is_empty()) {
-            self.periods.push(Period { node, started: None, moved: None, end: None });
+            self.periods.push(Period { node, started: None, cause: None, end: None });
         }
         self.end_by(began);
-        self.periods.push(Period { node, started: Some(event), moved, end: None });
+        self.periods.push(Period { node, started: Some(event), cause: moved.or(failed), end: None });
     }
 
     fn end_by(&mut self, time: WallTime) {
@@ -88,7 +117,7 @@ impl<'a> History<'a> {
     fn finish(mut self, state: &State, group: GroupId) -> Vec<OnlinePeriod> {
         let is_running = matches!(state.group_state(group), GroupState::Online | GroupState::PartialOnline);
         if let Some(runtime) = state.group_runtime(group).filter(|_| is_running && self.periods.is_empty()) {
-            self.periods.push(Period { node: node_name(state, runtime.owner), started: None, moved: None, end: None });
+            self.periods.push(Period { node: node_name(state, runtime.owner), started: None, cause: None, end: None });
         }
         let to_wire = |period: Period| {
             let mut wire = OnlinePeriod::default();
@@ -100,8 +129,8 @@ impl<'a> History<'a> {
                     started.phases.iter().map(|(phase, ms)| EventPhase { phase: phase.name().into(), ms: *ms }),
                 );
             }
-            if let Some(moved) = period.moved {
-                (wire.cause, wire.rule) = (moved.text.to_string(), moved.rule.clone());
+            if let Some(cause) = period.cause {
+                (wire.cause, wire.rule) = (cause.text.to_string(), cause.rule.clone());
             }
             wire
         };

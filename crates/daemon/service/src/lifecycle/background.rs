@@ -54,6 +54,7 @@ async fn spawn_state_watchers(api: ClientApi, described: UnboundedReceiver<Descr
     tokio::spawn(tasks::agent_calls::watch(api.clone()));
     tokio::spawn(tasks::lease_outage::watch(api.clone()));
     tokio::spawn(tasks::node_loss::watch(api.clone()));
+    tokio::spawn(tasks::orphaned_faults::watch(api.clone()));
     tokio::spawn(tasks::backups::watch(api.clone()));
     tokio::spawn(tasks::traces::export(api.clone()));
     tokio::spawn(name_resolution::dns_server::watch(api.clone()));

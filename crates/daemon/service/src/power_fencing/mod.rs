@@ -128,12 +128,16 @@ async fn fence_node(
     report(&api, node, result).await;
 }
 
+pub fn fault_id(node: &str) -> String {
+    format!("power off of {node}")
+}
+
 /// Records a failure as a health fault, which stays until `off` succeeds or an administrator removes it: a working
 /// `status` proves nothing about `off`.
 async fn report(api: &ClientApi, node: NodeId, result: Result<(), FenceError>) {
     let published = api.router.latest.get();
     let name = node_name(&published.state, node);
-    let id = format!("power off of {name}");
+    let id = fault_id(&name);
     let is_reported = published.state.health_faults().iter().any(|known| known.id == id);
     let command = match (result, is_reported) {
         (Err(reason), false) => {

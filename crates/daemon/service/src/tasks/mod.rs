@@ -10,5 +10,6 @@ pub(crate) mod library_notifications;
 pub(crate) mod log_level;
 pub(crate) mod node_loss;
 pub(crate) mod online_changes;
+pub(crate) mod orphaned_faults;
 pub(crate) mod systemd_units;
 pub(crate) mod traces;

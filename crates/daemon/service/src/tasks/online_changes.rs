@@ -8,6 +8,7 @@ use ::api::keys::{self, Object};
 use cluster_state::State;
 use cluster_state::config::ResourceConfig;
 use model::{Attempt, ResourceId, ResourceState};
+use resource_schema::Start;
 use resource_schema::ocf::{AgentName, RELOAD_ACTION};
 use std::collections::BTreeMap;
 use std::time::{Duration, Instant};
@@ -62,14 +63,18 @@ fn send_changes(api: &ClientApi, state: &State, last_check: Option<&LastCheck>) 
         };
         if !unmodified
             && (is_terminating(state, *id) || accepts_any())
-            && let Some(mut start) = state.attempt_spec(*id)
+            && let Some(start) = state.attempt_spec(*id)
         {
-            // The host saved the file contents itself.
-            start.checkpoints.iter_mut().for_each(|file| file.image = None);
-            api.router.events.send(Event::ResourceChanged(Box::new(start)));
+            send(api, start);
         }
     }
     LastCheck { state: state.clone(), online }
+}
+
+pub fn send(api: &ClientApi, mut start: Start) {
+    // The host saved the file contents itself.
+    start.checkpoints.iter_mut().for_each(|file| file.image = None);
+    api.router.events.send(Event::ResourceChanged(Box::new(start)));
 }
 
 fn is_terminating(state: &State, id: ResourceId) -> bool {

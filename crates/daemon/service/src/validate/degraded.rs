@@ -103,7 +103,7 @@ fn of_resource(state: &State, resource: &ResourceConfig, failures: usize) -> Vec
     if failures >= FLAPPING_FAILURES {
         add("flapping", &format!("has failed {failures} times in the last {FLAPPING_MINUTES} minutes"), "log");
     }
-    if runtime.needs_restart {
+    if state.runs_outdated(resource.id) {
         add("pending restart", "needs a restart for a change to take effect", "restart");
     }
     if runtime.status_code != 0 {

@@ -6,16 +6,26 @@ use crate::validate::LEADER_DISK_CHECK;
 use cluster_state::command::{ClusterCommand, Command};
 use model::health::HealthFault;
 use proto::client::{Finding, Severity, ValidateRequest};
-use std::time::Duration;
+use std::time::{Duration, Instant};
 
 const PERIOD: Duration = Duration::from_secs(3_600);
+const POLL_INTERVAL: Duration = Duration::from_secs(5);
 const PROVIDER: &str = "quorate validate";
 
 /// Validates the cluster every hour until the service stops.
 pub async fn watch(api: ClientApi) {
+    let (mut due, mut last_change) = (Instant::now() + PERIOD, 0);
     loop {
-        tokio::time::sleep(PERIOD).await;
+        tokio::time::sleep(POLL_INTERVAL).await;
         let published = api.router.latest.get();
+        // A change may have deleted or repaired what a fault is about.
+        let change = published.state.history().latest();
+        let may_be_stale = std::mem::replace(&mut last_change, change) != change
+            && published.state.health_faults().iter().any(|fault| fault.provider == PROVIDER);
+        if Instant::now() < due && !may_be_stale {
+            continue;
+        }
+        due = Instant::now() + PERIOD;
         if published.status.leader.map(|leader| leader.node.0) != Some(api.settings.node_id) {
             continue;
         }

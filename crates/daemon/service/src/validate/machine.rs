@@ -44,8 +44,8 @@ pub struct Machine {
     pub others: Vec<(String, String)>,
     /// Source address and cluster instance for the path MTU probes.
     pub from: Option<(IpAddr, Guid)>,
-    /// The voting witness, and what is needed to read its record.
-    pub witness: Option<(VoterId, WitnessStores, State)>,
+    /// The witness, if it votes, and what is needed to open its store.
+    pub witness: Option<(Option<VoterId>, WitnessStores, State)>,
     /// The server on which Network Names are registered.
     pub name_server: Option<std::result::Result<NameServer, dns_server::NameServerError>>,
 }
@@ -61,7 +61,7 @@ impl Machine {
             lease_ms: state.members().lease_ms,
             warnings: warnings(settings),
             others: others.map(|(node, address)| (node_name(state, node), address)).collect(),
-            witness: witness.map(|voter| (*voter, witnesses.clone(), state.clone())),
+            witness: Some((witness.copied(), witnesses.clone(), state.clone())),
             name_server: dns_server::configured(witnesses.vault(), state).transpose(),
             from: settings.cluster.instance.parse().ok().map(|instance| (settings.peer_listen.ip(), instance)),
         }
@@ -106,7 +106,12 @@ impl Machine {
     /// Checks the witness: a node can continue alone only if it reaches it.
     async fn witness(&self) -> Option<Finding> {
         let (voter, witnesses, state) = self.witness.as_ref()?;
-        let (check, place) = (super::WITNESS_CHECK, witnesses.store_of(state, *voter)?);
+        let check = super::WITNESS_CHECK;
+        let Some(voter) = voter else {
+            let text = format!("the witness does not work: {}", witnesses.try_idle_witness(state).await.err()?);
+            return Some(finding(Error, &self.name, check, text, "quorate quorum show"));
+        };
+        let place = witnesses.store_of(state, *voter)?;
         let timed_read = move || {
             let mut place = place?;
             place.check_exclusive_create()?;

@@ -60,6 +60,16 @@ impl WitnessStores {
         Some(self.open(state, place, witness.storage))
     }
 
+    /// Tries the share or bucket of a witness that has no vote now, and will need one after the loss of a node. The state
+    /// of a disk is that of its resource.
+    pub async fn try_idle_witness(&self, state: &State) -> Result<(), WitnessStoreError> {
+        let witness = state.config().cluster.witness;
+        match witness.and_then(|it| preflight::open_candidate(self, state, it.resource, 0)) {
+            Some(store) => self.call(0, move || store?.check_exclusive_create()).await,
+            None => Ok(()),
+        }
+    }
+
     fn open(
         &self,
         state: &State,

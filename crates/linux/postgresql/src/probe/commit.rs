@@ -27,7 +27,7 @@ impl Probes {
         let (mut session, mut next_xid) = (None::<Connection>, None);
         loop {
             sleep(INTERVAL).await;
-            session.take_if(|session| session.is_closed() || session.is_in_template || self.serving().is_none());
+            session.take_if(|session| session.is_closed() || session.is_elsewhere || self.serving().is_none());
             if session.is_none() && self.serving().is_some() {
                 session = self.connect().await;
             }

@@ -22,6 +22,8 @@ use tokio::time::{sleep, timeout};
 const TICK: Duration = Duration::from_millis(250);
 /// A fault has to outlast the evidence against it by this time, or its end on all nodes would look like a successor.
 const SETTLING_TIME: Duration = Duration::from_millis(750);
+/// Standbys that are well answer within this time. If they take longer, they have had the fault too.
+const ANSWER_TIME: Duration = Duration::from_secs(3);
 
 pub struct Probes {
     data: DataDirectory,
@@ -102,10 +104,21 @@ impl Probes {
             let fault = health.fault.filter(|fault| has_successor || *fault == Fault::Stalled)?;
             (!self.assignments.borrow().context.is_in_maintenance).then_some((term, fault, health.inquiry))
         };
+        let mut unanswered_for = Duration::ZERO;
         loop {
+            if self.reports.borrow().details.health.inquiry.is_none() {
+                unanswered_for = Duration::ZERO;
+            }
             drop(reports.wait_for(|report| report.details.health.fault.is_some()).await);
             let first = verdict();
-            sleep(if first.is_some() { SETTLING_TIME } else { TICK / 5 }).await;
+            let pause = match first {
+                None => TICK / 5,
+                // The repair of a common fault reaches one node after the other.
+                Some(_) if unanswered_for > ANSWER_TIME => self.limit(),
+                Some(_) => SETTLING_TIME,
+            };
+            sleep(pause).await;
+            unanswered_for += pause;
             if let Some((term, fault, _)) = first.filter(|_| verdict() == first) {
                 return (term, fault);
             }

@@ -294,6 +294,7 @@ impl Supervisor {
         let reviewed = self.review_configuration(connection).await;
         let repaired = self.repair_roles(connection).await.and(self.check_sessions().await);
         let watched = self.watch_archiver(connection, assignment).await;
+        let watched = watched.and(self.server().endpoint.remember_databases(connection).await);
         self.maintain_slots(connection, assignment).await.and(reviewed).and(repaired).and(watched)
     }
 

@@ -88,7 +88,7 @@ impl Supervisor {
             self.state().synchronous_checkpoint = Checkpoint::Needed;
         }
         self.configure(connection, assignment, RoleSettings::primary(quorum, term)).await?;
-        if connection.is_in_template && !connection.row("SELECT pg_is_in_recovery()").await?.is_true(0) {
+        if connection.is_elsewhere && !connection.row("SELECT pg_is_in_recovery()").await?.is_true(0) {
             return repair_database(connection).await.map(|()| BUSY);
         }
         let last = self.state().reported.clone();

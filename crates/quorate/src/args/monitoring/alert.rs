@@ -39,10 +39,11 @@ pub(crate) enum AlertCommand {
         way: DeliveryOptions,
         /// Enable the alert
         #[arg(long, conflicts_with = "disable")]
-        enable: bool,
+        #[arg(value_name = "true|false", num_args = 0..=1, require_equals = true, default_missing_value = "true")]
+        enable: Option<bool>,
         /// Disable the alert
-        #[arg(long)]
-        disable: bool,
+        #[arg(long, value_name = "true|false", num_args = 0..=1, require_equals = true, default_missing_value = "true")]
+        disable: Option<bool>,
     },
     /// Send no messages for a time, as during planned work; what happens meanwhile is not sent later
     Silence {
@@ -98,8 +99,8 @@ pub(crate) struct DeliveryOptions {
     #[arg(long, value_name = "TEXT")]
     pub(crate) secret: Option<String>,
     /// Send only {"text": "..."} to the webhook, as chat services expect
-    #[arg(long)]
-    pub(crate) text: bool,
+    #[arg(long, value_name = "true|false", num_args = 0..=1, require_equals = true, default_missing_value = "true")]
+    pub(crate) text: Option<bool>,
     /// Send mail to this address, using sendmail on the leader
     #[arg(long, value_name = "ADDRESS", value_delimiter = ',', value_parser = trimmed)]
     #[serde(deserialize_with = "json::trimmed")]

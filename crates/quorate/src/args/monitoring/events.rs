@@ -66,6 +66,10 @@ impl Events {
         }
     }
 
+    pub(crate) fn begins_before(&self, time: &str) -> bool {
+        self.since.zip(time.parse::<Timestamp>().ok()).is_none_or(|(since, time)| since < time)
+    }
+
     pub(crate) fn includes_time(&self, time: &str) -> bool {
         let Ok(time) = time.parse::<Timestamp>() else { return true };
         self.since.is_none_or(|since| time >= since) && self.until.is_none_or(|until| time <= until)

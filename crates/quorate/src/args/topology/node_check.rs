@@ -15,7 +15,7 @@ pub(crate) enum NodeCheckCommand {
     },
     /// Create a check, which every node starts to run
     Create(Definition),
-    /// Change the probe or the timing of a check
+    /// Change the probe or the timing of a check; an empty value restores the default
     Set(Definition),
     /// Delete a check that no group names
     Delete {

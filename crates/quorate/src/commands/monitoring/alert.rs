@@ -42,7 +42,10 @@ pub(crate) async fn run(session: &Session<'_>, command: Arguments) -> Result<Out
             let before = client.alert(&alert).await?;
             let mut alert = apply_filter(session, before, events).await?;
             alert.way = delivery_method(way, Some(alert.way)).map_err(|why| usage_error(why, "set"))?;
-            alert.enabled = enable || alert.enabled && !disable;
+            if enable.is_some() && enable == disable {
+                return Err(Failure::usage("enable and disable contradict each other").next("quorate alert set --help"));
+            }
+            alert.enabled = enable.or(disable.map(|disable| !disable)).unwrap_or(alert.enabled);
             let name = alert.name.clone();
             client.change_alert(alert).await?;
             show(session, &name).await
@@ -117,34 +120,42 @@ enum DeliveryOptionsError {
     NoMethod,
     #[error("--user applies only to a command, and --secret and --text apply only to a webhook")]
     OptionOfOtherMethod,
+    #[error("(secret) stands for the secret in a preview; give the secret itself")]
+    MaskedSecret,
 }
 
 /// Returns the delivery method from the options, falling back to the previous one. The client fills in the host of a
 /// webhook URL.
 fn delivery_method(options: DeliveryOptions, before: Option<Way>) -> Result<Way, DeliveryOptionsError> {
     let DeliveryOptions { command, user, webhook, secret, text, mail } = options;
+    if secret.as_deref() == Some(model::secret::MASK) {
+        return Err(DeliveryOptionsError::MaskedSecret);
+    }
     let method = match (command, webhook, before) {
         (Some(line), _, before) => {
             let user = if let Some(Way::Command { user, .. }) = before { user } else { String::new() };
             Way::Command { line, user }
         }
         (_, Some(url), before) => {
-            let secret = if let Some(Way::Webhook { secret, .. }) = before { secret } else { String::new() };
-            Way::Webhook { url, host: String::new(), secret, text_only: false }
+            let (secret, text_only) = match before {
+                Some(Way::Webhook { secret, text_only, .. }) => (secret, text_only),
+                _ => Default::default(),
+            };
+            Way::Webhook { url, host: String::new(), secret, text_only }
         }
         _ if !mail.is_empty() => Way::Mail { to: mail },
         (.., Some(before)) => before,
         _ => return Err(DeliveryOptionsError::NoMethod),
     };
     match method {
-        Way::Command { line, user: before } if secret.is_none() && !text => {
+        Way::Command { line, user: before } if secret.is_none() && text != Some(true) => {
             Ok(Way::Command { line, user: user.unwrap_or(before) })
         }
         Way::Webhook { url, host, secret: before, text_only } if user.is_none() => {
             let secret = secret.or_else(|| std::env::var(SECRET_VARIABLE).ok()).unwrap_or(before);
-            Ok(Way::Webhook { url, host, secret, text_only: text_only || text })
+            Ok(Way::Webhook { url, host, secret, text_only: text.unwrap_or(text_only) })
         }
-        Way::Mail { to } if user.is_none() && secret.is_none() && !text => Ok(Way::Mail { to }),
+        Way::Mail { to } if user.is_none() && secret.is_none() && text != Some(true) => Ok(Way::Mail { to }),
         _ => Err(DeliveryOptionsError::OptionOfOtherMethod),
     }
 }

@@ -28,16 +28,20 @@ pub(crate) async fn run(session: &Session<'_>, events: Events) -> Result<Outcome
     let limit = if is_filtered { 0 } else { u32::try_from(events.limit()).unwrap_or(0) };
     let after_sequence = events.after.unwrap_or_default();
     let mut found = session.client.events(&EventsQuery { after_sequence, limit, subject: None }).await?;
-    if events.after.is_some()
-        && limit == 0
-        && let Some(first) = found.first().filter(|first| first.sequence - 1 > after_sequence)
-    {
-        session.output.warn(&format!("the events before {} are no longer retained", first.sequence));
-    }
+    let complete_from = first_without_gap(&found).filter(|first| limit == 0 && first.sequence - 1 > after_sequence);
+    let beginning = complete_from.map(|first| (first.time.clone(), describe_beginning(&found[0], first)));
     let names = session.client.account_names().await?;
     let newest = found.last().map_or(after_sequence, |event| event.sequence);
     found.retain(is_selected);
     let excess = found.len().saturating_sub(events.limit());
+    // Nothing is missing from an answer that begins later.
+    let reaches = |time: &String| match found.get(excess).filter(|_| excess > 0) {
+        Some(oldest_shown) => oldest_shown.time < *time,
+        None => events.begins_before(time),
+    };
+    if let Some((_, sentence)) = beginning.filter(|(time, _)| events.after.is_some() || reaches(time)) {
+        session.output.warn(&sentence);
+    }
     let views: Vec<EventView> = found.into_iter().skip(excess).map(|event| EventView::new(event, &names)).collect();
     let zone = if events.utc { TimeZone::UTC } else { TimeZone::system() };
     warn_if_read_as_utc(session, &zone);
@@ -56,6 +60,20 @@ pub(crate) async fn run(session: &Session<'_>, events: Events) -> Result<Outcome
             let view = EventView::new(event, &names);
             session.output.stream_item(&view, |page| render::event_page(page, &view, &zone));
         }
+    }
+}
+
+/// Returns the first of the latest events with consecutive numbers.
+fn first_without_gap(events: &[Event]) -> Option<&Event> {
+    events.chunk_by(|one, next| one.sequence + 1 == next.sequence).next_back()?.first()
+}
+
+fn describe_beginning(oldest: &Event, complete_from: &Event) -> String {
+    let Event { sequence, time, .. } = complete_from;
+    let lost = format!("the events before {sequence} ({time}) are no longer retained");
+    match oldest.sequence < *sequence {
+        true => format!("{lost}, except for warnings, errors and failovers since {}", oldest.time),
+        false => lost,
     }
 }
 

@@ -1,7 +1,7 @@
 //! Implements `quorate group`.
 
 use super::super::Session;
-use super::{copies, group_online, group_set};
+use super::{copies, group_online, group_restart, group_set};
 use crate::args::workloads::group::{GroupCommand as Arguments, MoveOptions, OnlineOptions};
 use crate::args::workloads::resource::MaintenanceMode;
 use crate::commands::properties;
@@ -49,7 +49,7 @@ pub(crate) async fn run(session: &Session<'_>, command: Arguments) -> Result<Out
                 .for_each(ObjectKind::Group, &groups, async |session, it| offline(session, it, ignore_locked).await)
                 .await
         }
-        Arguments::Restart { groups } => session.for_each(ObjectKind::Group, &groups, restart).await,
+        Arguments::Restart { groups } => session.for_each(ObjectKind::Group, &groups, group_restart::run).await,
         Arguments::Move { group, node, options } => move_group(session, group, node, &options).await,
         Arguments::Cancel { group } => {
             run_operation(session, &group, client.cancel_group_operation(&group), GroupGoal::Settled).await
@@ -90,39 +90,6 @@ pub(super) async fn offline(session: &Session<'_>, group: &str, ignore_locked: b
     let flags = if ignore_locked { OfflineGroupFlags::IGNORE_RESOURCE_STATUS } else { OfflineGroupFlags::NONE };
     cancel_starts(session, group).await?;
     run_operation(session, group, session.client.offline_group_with(group, flags), GroupGoal::Offline).await
-}
-
-/// The copies of a template restart one at a time, so that one of them always runs.
-async fn restart(session: &Session<'_>, group: &str) -> Result<Outcome, Failure> {
-    let client = &session.client;
-    let global = session.global.waiting();
-    let waiting = Session { client: client.clone(), output: session.output, global: &global };
-    if copies::is_template(session, group).await? {
-        for first in client.resources_of(group).await?.iter().filter(|resource| resource.dependencies.is_empty()) {
-            drop(super::resource::restart(&waiting, &first.id).await?);
-        }
-        return Ok(copies::group_state(session, client.group(group).await?.into()).await);
-    }
-    let (stopped, running): (Vec<_>, Vec<_>) =
-        client.resources_of(group).await?.into_iter().partition(|resource| resource.state() == ResourceState::Offline);
-    // Nothing is stopped that could not be started again, as on a paused node.
-    let trial = client.clone().planning();
-    trial.offline_group(group).await?;
-    trial.online_group(group, None).await?;
-    drop(offline(&waiting, group, false).await?);
-    let start = async {
-        if stopped.is_empty() || running.is_empty() {
-            return run_operation(session, group, client.online_group(group, None), GroupGoal::Online(None)).await;
-        }
-        for resource in &running {
-            let before = client.resource(&resource.id).await?;
-            if client.online_resource(&resource.id).await? == Reply::Pending && !global.no_wait {
-                wait::resource(&waiting, before, wait::ResourceGoal::Online).await?;
-            }
-        }
-        Ok(copies::group_state(session, client.group(group).await?.into()).await)
-    };
-    start.await.map_err(Failure::after_changes)
 }
 
 pub(super) async fn delete(session: &Session<'_>, group: &str, force: bool) -> Result<Outcome, Failure> {

@@ -6,6 +6,7 @@ mod copies;
 pub(crate) mod domain;
 pub(crate) mod group;
 mod group_online;
+mod group_restart;
 pub(crate) mod group_set;
 pub(crate) mod replica;
 pub(crate) mod resource;

@@ -150,7 +150,13 @@ async fn offline(session: &Session<'_>, resource: &str, options: &OfflineOptions
 }
 
 pub(super) async fn restart(session: &Session<'_>, resource: &str) -> Result<Outcome, Failure> {
-    run_operation(session, resource, session.client.restart_resource(resource), ResourceGoal::Restarted).await
+    let group = session.client.group(&session.client.resource(resource).await?.group_id).await?;
+    let restarting = session.client.restart_resource(resource);
+    let outcome = run_operation(session, resource, restarting, ResourceGoal::Restarted).await?;
+    if !group.to_restart.is_empty() {
+        crate::probation::stays_online(session, &group.id).await?;
+    }
+    Ok(outcome)
 }
 
 async fn send_signal(session: &Session<'_>, resource: &str, signal: &str) -> Result<Outcome, Failure> {

@@ -111,7 +111,7 @@ async fn create(
     show(session, &task.id).await
 }
 
-/// A task reads its properties when it comes online. A run in progress is not interrupted for that.
+/// A few properties, such as MemoryLimit, need a restart. A run in progress is not interrupted for that.
 async fn set(session: &Session<'_>, task: ResourceView, assignments: Vec<Assignment>) -> Result<Outcome, Failure> {
     if assignments.is_empty() {
         return Err(Failure::usage("Nothing to set").next("quorate task set --help"));

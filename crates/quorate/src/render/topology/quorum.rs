@@ -11,8 +11,11 @@ pub(crate) fn quorum_page(page: &Page, quorum: &QuorumView) -> String {
             // A disk is shown by its resource name, and other witnesses by their location.
             let location =
                 if location.contains('/') { location.clone() } else { format!("{} ({location})", witness.resource) };
-            location
-                + if witness.votes { ", which votes" } else { "; it votes while the number of voting nodes is even" }
+            match &witness.failure {
+                Some(why) => format!("{location}, which has failed on {why}"),
+                None if witness.votes => format!("{location}, which votes"),
+                None => format!("{location}; it votes while the number of voting nodes is even"),
+            }
         }
     };
     let losses = match (quorum.decisive.as_slice(), quorum.losses_left) {

@@ -1,4 +1,4 @@
-//! Writes the command line that does the same as a request. A plan shows it; it is never run.
+//! Writes the command line that does the same as a request. A plan shows it, so it has no secret; it is never run.
 
 use super::operation::Operation;
 use super::parameter::{Kind, Target};
@@ -19,7 +19,8 @@ pub(super) fn words(operation: &Operation, values: &Values) -> Vec<String> {
             Target::Positional => positionals.extend(texts),
             Target::Variable(_) => {}
             Target::Option { flag, needs_equals } => options.extend(texts.into_iter().flat_map(|text| match text {
-                _ if parameter.kind == Kind::Flag => vec![flag.clone()],
+                _ if parameter.kind == Kind::Flag && *value == true => vec![flag.clone()],
+                text if flag == "--secret" && !text.is_empty() => vec![flag.clone(), model::secret::MASK.into()],
                 text if *needs_equals || text.starts_with('-') => vec![format!("{flag}={text}")],
                 text => vec![flag.clone(), text],
             })),

@@ -100,7 +100,10 @@ fn describe(operation: &Operation, generator: &mut SchemaGenerator) -> Json {
         described["requestBody"] = json!({ "required": true, "content": content });
     } else if !in_body.is_empty() {
         let required = Vec::from_iter(in_body.iter().filter(|it| it.is_required).map(|it| &it.name));
-        let members = Map::from_iter(in_body.iter().map(|it| (it.name.clone(), schema(it))));
+        let mut members = Map::from_iter(in_body.iter().map(|it| (it.name.clone(), schema(it))));
+        for (name, _) in operation.resets.unwrap_or_default() {
+            members[*name]["type"] = json!([members[*name]["type"], "null"]);
+        }
         let schema =
             json!({ "type": "object", "properties": members, "required": required, "additionalProperties": false });
         described["requestBody"] =

@@ -23,6 +23,8 @@ pub(super) struct Operation {
     pub result: fn(&mut SchemaGenerator) -> Schema,
     pub result_type: fn() -> TypeId,
     pub rules: &'static [Rule],
+    /// For a route that edits an object: the value that `null` stands for in each parameter that has a default, as JSON.
+    pub resets: Option<&'static [(&'static str, &'static str)]>,
     /// Replaces the first line of the command's help.
     pub summary: Option<&'static str>,
     /// Arguments of the command that the route does not offer; `None` for all of them.
@@ -44,6 +46,7 @@ pub(super) const fn read<T: JsonSchema + 'static>(route: &'static str, command: 
         result,
         result_type: TypeId::of::<T>,
         rules: &[],
+        resets: None,
         summary: None,
         omitted: Some(&[]),
         variables: &[],
@@ -71,6 +74,15 @@ impl Operation {
 
     pub const fn rules(self, rules: &'static [Rule]) -> Operation {
         Operation { rules, ..self }
+    }
+
+    pub const fn resets(self, defaults: &'static [(&'static str, &'static str)]) -> Operation {
+        Operation { resets: Some(defaults), ..self }
+    }
+
+    pub fn reset_value(&self, parameter: &str) -> Option<serde_json::Value> {
+        let (_, json) = self.resets?.iter().find(|(name, _)| *name == parameter)?;
+        Some(json.parse().expect("the table has JSON"))
     }
 
     pub const fn without_arguments(self) -> Operation {

@@ -89,6 +89,7 @@ impl Operation {
     fn default_of(&self, arg: &Arg) -> Json {
         let text = arg.get_default_values().first().map(|value| value.to_string_lossy());
         match (Kind::of(arg), text) {
+            (Kind::Flag, _) if arg.is_require_equals_set() => Json::Null,
             (Kind::Flag, _) => self.fixes(arg).into(),
             (Kind::Properties, _) => Json::Null,
             _ if matches!(arg.get_action(), ArgAction::Append) => json!([]),
@@ -167,6 +168,11 @@ impl Parameter {
         }
     }
 
+    /// Returns whether this is a flag for which false differs from its absence.
+    pub fn is_switch(&self) -> bool {
+        self.kind == Kind::Flag && matches!(self.target, Target::Option { needs_equals: true, .. })
+    }
+
     /// A request holds a thread while it waits, so its timeout has a limit.
     fn of_global(arg: &Arg) -> Parameter {
         let parameter = Parameter::of(arg, Location::Query);
@@ -183,6 +189,7 @@ impl Kind {
         let choices = Vec::from_iter(arg.get_possible_values().iter().map(|value| value.get_name().to_owned()));
         match arg.get_action() {
             ArgAction::SetTrue => Kind::Flag,
+            _ if has_type::<bool>(arg) => Kind::Flag,
             _ if !choices.is_empty() => Kind::Choice(choices),
             _ if has_type::<Assignment>(arg) => Kind::Properties,
             _ if has_type::<u8>(arg) => Kind::Integer(0..=u8::MAX.into()),

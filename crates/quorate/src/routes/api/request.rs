@@ -15,7 +15,7 @@ use std::time::Duration;
 pub(super) const ITEMS_MAX: usize = 1_000;
 const DEFAULT_TIMEOUT_S: u64 = 300;
 
-/// The parameters of a request, by name. Those that are null or false are left out.
+/// The parameters of a request, by name. Those that mean the same as their absence are left out.
 pub(super) type Values = Map<String, Json>;
 
 pub(super) struct Request<'a> {
@@ -70,9 +70,21 @@ impl Request<'_> {
             }
         }
         values.extend(self.path.iter().map(|(name, text)| (name.clone(), text.as_str().into())));
-        let is_flag =
-            |name: &str| operation.signature().parameters.iter().any(|it| it.name == name && it.kind == Kind::Flag);
-        values.retain(|name, value| !value.is_null() && *value != json!({}) && (*value != false || !is_flag(name)));
+        for (name, value) in values.iter_mut().filter(|(_, value)| value.is_null() && operation.resets.is_some()) {
+            let has_no_default =
+                || Failure::usage(format!("The parameter {name} has no default; leave it out to keep it"));
+            *value = operation.reset_value(name).ok_or_else(has_no_default)?;
+        }
+        let is_off_by_default = |name: &str| {
+            operation
+                .signature()
+                .parameters
+                .iter()
+                .any(|it| it.name == name && it.kind == Kind::Flag && !it.is_switch())
+        };
+        values.retain(|name, value| {
+            !value.is_null() && *value != json!({}) && !(*value == false && is_off_by_default(name))
+        });
         Ok(values)
     }
 }
@@ -109,7 +121,9 @@ fn check(operation: &Operation, values: &Values) -> Result<(), Failure> {
             continue;
         };
         check_type(parameter, value).map_err(|what| Failure::usage(format!("The parameter {name} must be {what}")))?;
-        if let Some(other) = parameter.conflicts.iter().find(|other| is_given(other)) {
+        if let Some(other) =
+            parameter.conflicts.iter().find(|other| is_given(other) && values[*other] != false && *value != false)
+        {
             return Err(Failure::usage(format!("The parameters {name} and {other} cannot be used together")));
         }
     }

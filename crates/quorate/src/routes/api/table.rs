@@ -20,6 +20,24 @@ use serde_json::Value as Json;
 const TYPE_NEEDS_PRIVATE: &[Rule] = &[Needs("type", "private")];
 const CLOUD_CREDENTIALS: &[&str] =
     &["AWS_ACCESS_KEY_ID", "AWS_SECRET_ACCESS_KEY", "AWS_REGION", "AZURE_STORAGE_KEY", "AZURE_STORAGE_SAS_TOKEN"];
+const EMPTY: &str = r#""""#;
+const ALERT_DEFAULTS: &[(&str, &str)] = &[
+    ("at_most", "10"),
+    ("enable", "true"),
+    ("for", r#"[""]"#),
+    ("on", r#"["warning"]"#),
+    ("secret", EMPTY),
+    ("text", "false"),
+    ("user", EMPTY),
+];
+const NODE_CHECK_DEFAULTS: &[(&str, &str)] = &[
+    ("fall", EMPTY),
+    ("interval", EMPTY),
+    ("invert", EMPTY),
+    ("probe_timeout", EMPTY),
+    ("rise", EMPTY),
+    ("user", EMPTY),
+];
 
 pub(super) static OPERATIONS: &[Operation] = &[
     // The cluster
@@ -74,7 +92,7 @@ pub(super) static OPERATIONS: &[Operation] = &[
     read::<Vec<AlertView>>("GET /alerts", "alert list"),
     full::<AlertView>("POST /alerts", "alert create"),
     read::<AlertView>("GET /alerts/{alert}", "alert show"),
-    full::<AlertView>("PATCH /alerts/{alert}", "alert set"),
+    full::<AlertView>("PATCH /alerts/{alert}", "alert set").resets(ALERT_DEFAULTS),
     full::<DoneView>("DELETE /alerts/{alert}", "alert delete"),
     full::<Vec<AlertView>>("POST /alerts/{alert}/silence", "alert silence"),
     full::<DoneView>("POST /alerts/{alert}/test", "alert test"),
@@ -97,7 +115,7 @@ pub(super) static OPERATIONS: &[Operation] = &[
     read::<Vec<NodeCheckView>>("GET /node-checks", "node-check list"),
     full::<DoneView>("POST /node-checks", "node-check create"),
     read::<NodeCheckView>("GET /node-checks/{check}", "node-check show"),
-    full::<DoneView>("PATCH /node-checks/{check}", "node-check set"),
+    full::<DoneView>("PATCH /node-checks/{check}", "node-check set").resets(NODE_CHECK_DEFAULTS),
     full::<DoneView>("DELETE /node-checks/{check}", "node-check delete"),
     read::<Vec<FaultDomainView>>("GET /fault-domains", "fault-domain list"),
     read::<Vec<NetworkView>>("GET /networks", "network list"),
@@ -172,7 +190,7 @@ pub(super) static OPERATIONS: &[Operation] = &[
     read::<Vec<TaskView>>("GET /tasks", "task list"),
     full::<TaskView>("POST /tasks", "task create"),
     read::<TaskView>("GET /tasks/{task}", "task show"),
-    full::<TaskView>("PATCH /tasks/{task}", "task set"),
+    full::<TaskView>("PATCH /tasks/{task}", "task set").resets(&[]),
     full::<DoneView>("DELETE /tasks/{task}", "task delete"),
     full::<RunView>("POST /tasks/{task}/run", "task run"),
     // Storage

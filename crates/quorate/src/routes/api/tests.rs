@@ -130,7 +130,7 @@ fn requests_and_command_lines_give_the_same_arguments() {
             let given = Vec::from_iter(own.filter(|it| it.is_required || random.u8(..2 + round % 6) == 0));
             let mut text = |name: &str| match name {
                 "address" if random.bool() => "10.0.0.1",
-                "share" if random.bool() => "/a",
+                "share" | "script" if random.bool() => "/a",
                 _ => random.choice(TEXTS).unwrap(),
             };
             let values = Map::from_iter(given.iter().map(|it| (it.name.clone(), random_value(it, text(&it.name)))));
@@ -154,7 +154,8 @@ fn requests_and_command_lines_give_the_same_arguments() {
             let describe =
                 |command| format!("{command:?}").replace("resets_without_value: true", "resets_without_value: false");
             let skips_name = operation.id() == "role-create-virtual-machine" && !all.contains_key("name");
-            if describe(&read) != describe(&parsed) && !skips_name {
+            let has_mask = words.iter().any(|word| word == model::secret::MASK);
+            if describe(&read) != describe(&parsed) && !skips_name && !has_mask {
                 differences.insert(format!("{words:?}: {read:?}, not {parsed:?}"));
                 break;
             }

@@ -42,7 +42,7 @@ pub(crate) struct PeriodView {
     pub(crate) start: Option<String>,
     /// Null while the group runs.
     pub(crate) end: Option<String>,
-    /// The move that brought the group here.
+    /// The move that brought the group here, or the failure after which it started again.
     pub(crate) cause: Option<String>,
     pub(crate) rule: Option<String>,
     /// The phases that ended at `start`, in milliseconds since the first one.

@@ -32,6 +32,8 @@ pub(crate) struct WitnessView {
     pub(crate) place: String,
     /// True if the witness currently votes, which it does while the number of voting nodes is even.
     pub(crate) votes: bool,
+    /// Why a node cannot use it.
+    pub(crate) failure: Option<String>,
 }
 
 impl QuorumView {
@@ -72,6 +74,9 @@ impl QuorumView {
         }
         let errors =
             findings.iter().filter(|it| it.check == service::WITNESS_CHECK && it.severity() == wire::Severity::Error);
+        if let Some(witness) = &mut self.witness {
+            witness.failure = errors.clone().next().map(|it| format!("{}: {}", it.node, it.text));
+        }
         let cut_off: Vec<&String> = errors.map(|finding| &finding.node).collect();
         if !cut_off.is_empty() && self.witness.as_ref().is_some_and(|witness| witness.votes) {
             self.losses_left = self.losses_left.min(self.voters_up.len().saturating_sub(self.votes_needed));
@@ -113,6 +118,7 @@ impl QuorumView {
                 resource: witness.name,
                 place: witness.place,
                 votes: witness.votes,
+                failure: None,
             }),
         }
     }

@@ -49,6 +49,10 @@ pub(crate) struct GroupView {
     pub(crate) drained_from: Option<String>,
     /// Time when it entered locked mode: RFC 3339, UTC.
     pub(crate) locked_since: Option<String>,
+    /// How long it has to stay online before a new configuration counts as working; 0 if health checks show that.
+    pub(crate) probation_ms: u32,
+    /// Names of its resources that need a restart for a change to take effect.
+    pub(crate) to_restart: Vec<String>,
 }
 
 impl From<wire::GroupView> for GroupView {
@@ -78,6 +82,8 @@ impl From<wire::GroupView> for GroupView {
             group_set: text_or_none(view.group_set),
             drained_from: text_or_none(view.drained_from),
             locked_since: text_or_none(view.locked_since),
+            probation_ms: view.probation_ms,
+            to_restart: view.to_restart,
         }
     }
 }

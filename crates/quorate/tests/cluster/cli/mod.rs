@@ -12,4 +12,5 @@ mod outcomes;
 pub(crate) mod plan_and_explain;
 mod scripting;
 pub(crate) mod troubleshooting;
+mod true_answers;
 pub(crate) mod usage;

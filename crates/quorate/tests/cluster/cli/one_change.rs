@@ -156,7 +156,7 @@ fn failed_task_is_a_problem_until_it_succeeds() {
     sh.fails("quorate status --check", "its last run");
     sh.prints("quorate task set dump --command true --schedule @monthly", "@monthly");
     sh.ok("quorate task run dump; quorate status --check; quorate node pause n1");
-    sh.prints("quorate task set dump --schedule @daily 2>&1", "keeps its old settings until it restarts");
+    sh.prints("quorate task set dump MemoryLimit=100 2>&1", "keeps its old settings until it restarts");
 }
 
 #[test]

@@ -41,7 +41,7 @@ fn data_that_appears_after_the_start_is_recorded() {
     let services = bootstrap(dir.path(), 1);
     let sh = Shell(&services);
     sh.ok("app G 'exec sleep 1000' DataDirectory=$PWD/data RestartAction=0; quorate group online G");
-    sh.ok("mkdir data; quorate group offline G");
+    sh.ok("mkdir data");
     sh.eventually("quorate resource properties G-app --private | grep generation=1");
-    sh.fails("rmdir data; quorate group online G", "is missing");
+    sh.fails("quorate group offline G; rmdir data; quorate group online G", "is missing");
 }

@@ -56,3 +56,21 @@ fn drain_announces_a_running_task_and_signals_it() {
     sh.eventually("test -e began && quorate node drain n1 --plan 2>&1 | grep 'gets its stop signal'");
     sh.ok("quorate node drain n1 && test -e ended");
 }
+
+#[test]
+fn edit_during_a_run_applies_to_the_next_one() {
+    let dir = tempfile::tempdir().unwrap();
+    let services = bootstrap(dir.path(), 1);
+    let sh = Shell(&services);
+    let command = "echo old >>runs; until test -e may-end; do sleep 0.1; done";
+    sh.ok(&format!("quorate task create T --schedule '0 0 29 2 *' --command '{command}' CurrentDirectory=$PWD"));
+    sh.ok("quorate task run T --no-wait");
+    sh.eventually("test -e runs");
+    sh.ok("quorate task set T --command 'echo new >>runs'; touch may-end");
+    sh.eventually("quorate task show T | grep succeeded");
+    sh.ok("quorate task run T; quorate task set T --command 'echo newer >>runs'; quorate task run T");
+    assert_eq!(sh.ok("cat runs"), "old\nnew\nnewer\n");
+    sh.fails("quorate task set T --schedule ''", "cannot be empty");
+    sh.ok("quorate task set T --schedule '* * * * * *'");
+    sh.eventually("test $(wc -l <runs) -gt 3");
+}

@@ -86,3 +86,15 @@ fn empty_cluster_is_configured_by_keyboard_over_https() {
         run_in_browser("configuration.js", &["--no-demo"]);
     }
 }
+
+#[test]
+fn console_gives_true_answers() {
+    run_in_browser("answers.js", &["--no-demo"]);
+}
+
+#[test]
+fn storage_and_witnesses_are_operated_and_the_address_is_followed() {
+    if lab::program_or_skip("certutil").and_then(|_| lab::program_or_skip("moto_server")).is_some() {
+        run_in_browser("stand-ins.js", &["--no-demo"]);
+    }
+}

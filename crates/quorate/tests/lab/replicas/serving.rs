@@ -103,8 +103,11 @@ fn fault_of_all_replicas_moves_nothing() {
         it.eventually("n1", "quorate check | grep -v CRITICAL && sql 'insert into t default values'");
         it.inject(fault, ALL);
         it.eventually("n2", IS_CRITICAL);
-        // The primary is the last to recover.
-        it.heal(fault, &["n3", "n2", "n1"]);
+        // The fault lasts a while, and its repair reaches the primary last.
+        it.sh("n1", "sleep 3");
+        it.heal(fault, &["n3", "n2"]);
+        it.sh("n1", "sleep 1");
+        it.heal(fault, &["n1"]);
         it.eventually("n2", "quorate check | grep OK && sql 'insert into t default values'");
         assert_eq!(it.sh("n1", MOVES), before, "{fault:?}");
     }

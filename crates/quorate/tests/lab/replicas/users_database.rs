@@ -22,6 +22,18 @@ fn triggers_and_defaults_do_not_stop_a_promotion() {
 
 #[test]
 #[ignore = "slow: ./check full ignored"]
+fn database_postgres_comes_back_although_the_template_is_closed() {
+    let Some(it) = Fixture::with_database(3, "") else { return };
+    it.sh("n1", "sql 'create database app'; sql 'alter database template1 allow_connections false'");
+    ["n1", "n2", "n3"].iter().for_each(|node| drop(it.eventually(node, &format!("grep app {DATA}.quorate/databases"))));
+    let socket = format!("--host {DATA}.quorate");
+    it.sh("n1", &format!("runuser -u postgres -- psql {socket} app --command 'drop database postgres with (force)'"));
+    it.eventually("n2", "sql 'create table t ()'");
+    assert_eq!(it.healthy(), "n1");
+}
+
+#[test]
+#[ignore = "slow: ./check full ignored"]
 fn password_is_changed_whatever_the_language_of_the_log() {
     let Some(it) = lab::program_or_skip("localedef").and_then(|_| Fixture::start(3)) else { return };
     for node in ["n1", "n2", "n3"] {

@@ -327,9 +327,13 @@ impl Monitor {
         let mut is_alive_at = next_check(is_alive);
         let mut reported_unhealthy = false;
         loop {
-            let wakeup = self.next_wakeup(resource_type, looks_alive_at, is_alive_at).await;
+            let wakeup = tokio::select! {
+                wakeup = self.next_wakeup(resource_type, looks_alive_at, is_alive_at) => Some(wakeup),
+                () = tokio::time::sleep(data_identity::POLL_INTERVAL), if !is_recorded => None,
+            };
             // A program may create its data some time after its start.
             is_recorded = is_recorded || data_identity::record(&self.context).await.unwrap_or(false);
+            let Some(wakeup) = wakeup else { continue };
             match wakeup {
                 Wakeup::Command(command) => return CallError::Command(command),
                 Wakeup::Failed(failure) => return CallError::Failed(failure),

@@ -70,6 +70,8 @@ struct LineSplitter {
     line: Vec<u8>,
     /// Set if the current line was truncated.
     truncated: bool,
+    /// The last byte was a carriage return, with which progress bars end their lines.
+    has_returned: bool,
 }
 
 impl LineSplitter {
@@ -82,9 +84,13 @@ impl LineSplitter {
     }
 
     fn feed(&mut self, mut bytes: &[u8], receive: &mut dyn FnMut(&str)) {
-        while let Some(end) = bytes.iter().position(|byte| *byte == b'\n') {
+        while let Some(end) = bytes.iter().position(|byte| b"\r\n".contains(byte)) {
             self.append(&bytes[..end]);
-            self.emit_line(receive);
+            let is_return = bytes[end] == b'\r';
+            if !self.line.is_empty() || !(is_return || self.has_returned) {
+                self.emit_line(receive);
+            }
+            self.has_returned = is_return;
             bytes = &bytes[end + 1..];
         }
         self.append(bytes);
@@ -108,7 +114,7 @@ impl LineSplitter {
         if self.truncated {
             receive(&format!("{text}…"));
         } else {
-            receive(text.strip_suffix('\r').unwrap_or(&text));
+            receive(&text);
         }
         self.line.clear();
         self.truncated = false;
@@ -135,6 +141,7 @@ mod tests {
         check(&[b"one\ntwo\n"], &["one", "two"]);
         check(&[b"o", b"ne\n\nth", b"ree"], &["one", "", "three"]);
         check(&[b"dos\r\n", b"\xff\n"], &["dos", "\u{fffd}"]);
+        check(&[b"\r1%\r2%\r", b"\n\nend"], &["1%", "2%", "", "end"]);
         check(&[], &[]);
     }
 

@@ -21,6 +21,9 @@ pub(crate) async fn verify(context: &Context) -> Result<(), Failure> {
     Err(Failure::new(Win32Code::ERROR_CLUSTER_RESOURCE_CONFIGURATION_ERROR, message))
 }
 
+/// How often an online resource looks for data that did not exist at its start.
+pub(crate) const POLL_INTERVAL: std::time::Duration = std::time::Duration::from_secs(1);
+
 /// Records the data, and returns false if it does not exist yet. Data on which a start has failed is not recorded: it
 /// may have been the wrong data.
 pub(crate) async fn record(context: &Context) -> Result<bool, Failure> {

@@ -9,6 +9,9 @@ use std::rc::Rc;
 /// Beyond this many different lines, a new one says nothing.
 const SHAPES_MAX: usize = 10_000;
 const SHAPE_CHARS_MAX: usize = 100;
+/// In a line with such a word, a share counts attempts or what is in use, and not work that is done.
+const NO_WORK: [&str; 13] =
+    ["attempt", "cpu", "error", "fail", "heap", "refused", "retr", "timeout", "tries", "try", "usage", "used", "wait"];
 
 /// What the output of a program counts for.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
@@ -50,7 +53,10 @@ impl Judge {
 
 /// Finds `40%`, `40 %`, `4/10` or `4 of 10`.
 fn part_done(line: &str) -> Option<f64> {
-    let line = line.replace('%', " of 100 ");
+    let line = line.to_lowercase().replace('%', " of 100 ");
+    if line.split(|c: char| !c.is_alphabetic()).any(|word| NO_WORK.iter().any(|start| word.starts_with(start))) {
+        return None;
+    }
     let words =
         Vec::from_iter(line.split_whitespace().map(|word| word.trim_matches(['(', ')', '[', ']', ',', '.', ':'])));
     let pairs = words.windows(3).filter(|three| three[1] == "of").map(|three| (three[0], three[2]));
@@ -94,6 +100,9 @@ mod tests {
             ("recovery: 30.5% done", New),
             ("recovery: 20.0% done", Chatter),
             ("recovery: 0/0 done", Chatter),
+            ("Attempt 998 of 1000", New),
+            ("Attempt 999 of 1000", Chatter),
+            ("heap: 99% used", New),
         ] {
             assert_eq!(judge.judge(line), expected, "{line}");
         }

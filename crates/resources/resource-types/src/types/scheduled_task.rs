@@ -11,9 +11,10 @@ use crate::{Call, Context, Failure, ResourceType, StatusUpdate, Stopwatch};
 use jiff::{Timestamp, ZonedDateTime};
 use model::name::truncate;
 use model::{Value, Win32Code};
+use resource_schema::Start;
 use resource_schema::types::generic_application::STOP_SIGNAL;
 use resource_schema::types::scheduled_task::{
-    FIRST_TIME_ZONE, LAST_RESULTS, RUN_TIMEOUT, RUNNING, SCHEDULE, SUCCEEDED, TIME_ZONE,
+    FIRST_TIME_ZONE, LAST_RESULTS, RUN_TIMEOUT, RUNNING, SCHEDULE, SUCCEEDED, TIME_ZONE, TYPE,
 };
 use std::time::Duration;
 
@@ -85,11 +86,11 @@ impl ScheduledTask {
     }
 
     fn read_properties(&mut self, context: &Context) -> Result<(), ConfigError> {
-        self.settings = ProcessSettings::read(context)?;
-        let argv = self.settings.argv(context.start.text("CommandLine"));
-        self.argv = argv.map_err(|source| ConfigError::CommandLine { property: "CommandLine", source })?;
-        self.schedule = Some(Schedule::parse(context.start.text(SCHEDULE), &self.zone(context)?)?);
-        self.results = context.start.list(LAST_RESULTS).to_vec();
+        let settings = ProcessSettings::read(context)?;
+        let argv = settings.argv(context.start.text("CommandLine"));
+        let argv = argv.map_err(|source| ConfigError::CommandLine { property: "CommandLine", source })?;
+        let schedule = Schedule::parse(context.start.text(SCHEDULE), &self.zone(context)?)?;
+        (self.settings, self.argv, self.schedule) = (settings, argv, Some(schedule));
         Ok(())
     }
 
@@ -114,6 +115,10 @@ impl ScheduledTask {
                 &truncate(&context.start.secrets.redact(result), RESULT_CHARS_MAX),
             );
         }
+        self.plan_next_run(context);
+    }
+
+    fn plan_next_run(&mut self, context: &Context) {
         // This node's clock may be behind that of the node which made the last run.
         let last_start = self.results.last().and_then(|last| last.split(' ').next()?.parse::<Timestamp>().ok());
         let after = Timestamp::now().max(last_start.unwrap_or_default());
@@ -164,6 +169,7 @@ fn result_of(run: &str) -> Option<&str> {
 
 impl ResourceType for ScheduledTask {
     fn open<'a>(&'a mut self, context: &'a Context) -> Call<'a, Result<(), Failure>> {
+        self.results = context.start.list(LAST_RESULTS).to_vec();
         Box::pin(async { self.read_properties(context).map_err(Failure::from) })
     }
 
@@ -197,6 +203,22 @@ impl ResourceType for ScheduledTask {
 
     fn watch_failure<'a>(&'a mut self, context: &'a Context) -> Option<Call<'a, Failure>> {
         Some(Box::pin(self.follow_schedule(context)))
+    }
+
+    fn can_reconfigure(&self, context: &Context, properties: &[(String, Value)]) -> bool {
+        let new = Start { properties: properties.to_vec(), ..context.start.clone() };
+        TYPE.reconfigurable.iter().any(|name| new.property(name) != context.start.property(name))
+    }
+
+    /// A run in progress keeps its command.
+    fn reconfigure<'a>(&'a mut self, context: &'a Context) -> Call<'a, Result<(), Failure>> {
+        Box::pin(async {
+            self.read_properties(context)?;
+            if self.run.is_none() && self.due.as_ref().is_none_or(|due| due.timestamp() > Timestamp::now()) {
+                self.plan_next_run(context);
+            }
+            Ok(())
+        })
     }
 
     fn control<'a>(&'a mut self, context: &'a Context, _code: u32, _input: &'a [u8]) -> Call<'a, Result<(), Failure>> {

@@ -98,24 +98,16 @@ fn adapter() -> Adapter {
     }
 }
 
+fn check_result(failure: Option<&str>) -> cluster_state::runtime::CheckResult {
+    let evidence = failure.map(|_| cluster_state::runtime::Evidence { changed_at: 1, reported_at: 3, probed_after: 2 });
+    cluster_state::runtime::CheckResult { evidence, failure: failure.map(Into::into), since: WallTime(5) }
+}
+
 fn add_nodes(runtime: &mut Runtime) {
     let node = NodeRuntime {
-        check_results: [("proxy", None), ("uplink", Some("it is down".into()))]
+        check_results: [("proxy", None), ("uplink", Some("it is down"))]
             .into_iter()
-            .map(|(name, failure)| {
-                (
-                    model::fold::fold(name),
-                    cluster_state::runtime::CheckResult {
-                        evidence: failure.as_ref().map(|_| cluster_state::runtime::Evidence {
-                            changed_at: 1,
-                            reported_at: 3,
-                            probed_after: 2,
-                        }),
-                        failure,
-                        since: WallTime(5),
-                    },
-                )
-            })
+            .map(|(name, failure)| (model::fold::fold(name), check_result(failure)))
             .collect(),
         state: NodeState::Paused,
         incarnation: Some(Incarnation(u64::MAX)),

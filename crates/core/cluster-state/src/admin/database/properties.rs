@@ -12,12 +12,16 @@ use api::keys::{self, Object};
 use model::property::{self, Access, Property};
 use model::security::{Descriptor, access};
 use model::{Refused, ResourceId, ResourceState, Value, Win32Code, message, near_name};
-use resource_schema::data_in_use::DATA_IN_USE;
+use resource_schema::data_in_use::{DATA_IN_USE, GIVE_UP_DATA};
 use resource_schema::ocf::{AgentName, RELOADABLE, can_reload};
+use resource_schema::types::{postgresql, scheduled_task};
 
 /// Common resource properties that the host reads when an attempt starts. A change takes effect at the next start.
 const READ_AT_START: &[&str] =
     &["LooksAlivePollInterval", "IsAlivePollInterval", "DeadlockTimeout", "SeparateMonitor", "Freezable"];
+
+/// These are read when a request or a start needs them, and not by what runs.
+const CONSENTS: [&str; 3] = [GIVE_UP_DATA.name, postgresql::EMPTY_UNLOGGED_TABLES, postgresql::LEAVE_SLOTS];
 
 impl Apply<'_> {
     pub(crate) fn set_properties(
@@ -191,7 +195,15 @@ impl State {
             return false;
         };
         match self.config.built_in_type(&config.type_name) {
-            Some(built_in) => changed.iter().all(|name| built_in.reconfigurable.contains(&name.as_str())),
+            Some(built_in) => {
+                let is_new_level = self.version().supports(model::Feature::LiveChanges);
+                let is_live = |name: &str| {
+                    CONSENTS.contains(&name) && is_new_level
+                        || built_in.reconfigurable.contains(&name)
+                            && (is_new_level || built_in.name != scheduled_task::TYPE.name)
+                };
+                changed.iter().all(|name| is_live(name))
+            }
             None if AgentName::is_agent_type(&config.type_name) => {
                 can_reload(self.explicit_private(resource, RELOADABLE), changed.iter().map(String::as_str))
             }

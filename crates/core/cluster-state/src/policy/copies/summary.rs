@@ -77,7 +77,7 @@ impl State {
     /// Returns why a template that should be online has no copy that runs.
     pub(crate) fn template_waiting(&self, template: GroupId) -> Option<WaitReason> {
         let copies = || self.config.copies_of(template).map(|(_, copy)| copy);
-        if self.group_state(template) != GroupState::Offline {
+        if self.top_level_state(template) != GroupState::Offline {
             return None;
         }
         let has_no_node = self.group_desired_online(template) && copies().all(|copy| self.is_on_standby(copy));

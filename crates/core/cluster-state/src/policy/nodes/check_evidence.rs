@@ -50,7 +50,7 @@ impl State {
         let wanted = self.config.nodes.keys().filter_map(|&other| {
             let theirs = self.evidence_of(other, name, !fails)?;
             let after = match fails {
-                true => Some(theirs.reported_at).filter(|_| theirs.probed_after >= own.changed_at)?,
+                true => (theirs.probed_after >= own.changed_at).then_some(theirs.reported_at)?,
                 false => theirs.changed_at,
             };
             (own.probed_after < after && has_group(if fails { node } else { other })).then_some(after)

@@ -36,6 +36,11 @@ impl State {
         state.runtime.nodes = self.runtime.nodes.iter().map(|(id, runtime)| (*id, node(runtime))).collect();
         let known = earlier.map(|earlier| earlier.filtered);
         state.events = appended(&self.events, known.map(|it| &it.events), |it| it.sequence, |it| self.event(it));
+        // A trimmed archive has lost events from its middle.
+        let last = |state: &State, len: usize| state.archive.get(len.wrapping_sub(1)).map(|event| event.sequence);
+        let is_prefix = |known: &&State| last(known, known.archive.len()) == last(self, known.archive.len());
+        let archived = known.filter(is_prefix).map(|it| &it.archive);
+        state.archive = appended(&self.archive, archived, |it| it.sequence, |it| self.event(it));
         let known = known.map(|state| state.history.changes());
         state.history = History::new(appended(self.history.changes(), known, |it| it.number, |it| self.change(it)));
         (state.replies, state.reply_order) = Default::default();

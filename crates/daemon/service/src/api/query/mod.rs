@@ -233,8 +233,9 @@ fn events(state: &State, request: wire::EventsQuery) -> Result<wire::EventViews,
     let limit = if request.limit == 0 { EVENTS_DEFAULT_LIMIT } else { request.limit as usize };
     let subject = request.subject.as_ref().map(|filter| subject_id(state, filter)).transpose()?;
     let all = state.events_after(request.after_sequence, usize::MAX);
-    let mut chosen: Vec<_> = all
-        .iter()
+    let mut chosen: Vec<_> = state
+        .archived_events_after(request.after_sequence)
+        .chain(&all)
         .filter(|event| {
             subject.as_ref().is_none_or(|(kind, id)| event.subject.kind == *kind && event.subject.id == *id)
         })

@@ -18,6 +18,11 @@ use model::{GroupSetId, NodeId, NodeState, Requester, ResourceId, WallTime};
 use proto::answer::object_kind_to_wire;
 use proto::client as wire;
 use resource_schema::data_in_use::{DATA_IN_USE, DATA_IS_FULL, DATA_IS_UNUSABLE};
+use resource_schema::declarations::Serving;
+use resource_schema::health_properties::HEALTH_CHECK;
+
+/// Outlasts a program that gives up on a connection after 5 s, as many do.
+const PROBATION_MS: u32 = 6_000;
 
 /// Node-local information that is not part of the published state.
 pub struct LocalInfo<'a> {
@@ -142,6 +147,13 @@ pub fn group(state: &State, group: &GroupConfig, causes: &GroupCauses) -> wire::
         recovering: state.is_recovering(group.id),
         locked_since: since(state.locked_since(group.id)),
         unwell,
+        probation_ms: if group.resources.iter().any(|id| lacks_health_check(state, *id)) { PROBATION_MS } else { 0 },
+        to_restart: group
+            .resources
+            .iter()
+            .filter(|id| needs_restart(state, **id))
+            .map(|id| resource_name(state, *id))
+            .collect(),
         maintenance: group.resources.iter().any(|id| config.resources.get(id).is_some_and(|it| it.in_maintenance)),
         without_volume: state
             .nodes_without_volume(group.id)
@@ -161,6 +173,21 @@ fn outage(state: &State, group: &GroupConfig) -> Option<String> {
         Some(format!("\"{}\" cannot write: {why}.", resource_name(state, *id)))
     });
     of_data.or_else(|| Some(format!("The primary takes no commits: {}.", state.outage(group.id)?)))
+}
+
+fn lacks_health_check(state: &State, id: ResourceId) -> bool {
+    let known = resource_schema::implementation(&state.config().resources[&id].type_name);
+    known.is_some_and(|it| matches!(it.safeguards.serving, Serving::HealthCheck))
+        && state.private_sz(id, HEALTH_CHECK.name).is_none_or(|check| check.trim().is_empty())
+}
+
+fn needs_restart(state: &State, id: ResourceId) -> bool {
+    let copies = state.config().copies_of_resource(id).map(|(_, copy)| copy);
+    let is_started = |id: &ResourceId| {
+        let runtime = state.resource_runtime(*id);
+        runtime.is_some_and(|it| matches!(it.state, model::ResourceState::Online | model::ResourceState::OnlinePending))
+    };
+    copies.chain([id]).filter(is_started).any(|id| state.runs_outdated(id))
 }
 
 fn is_unhealthy(state: &State, resource: ResourceId) -> bool {

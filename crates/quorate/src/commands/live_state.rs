@@ -1,0 +1,148 @@
+//! Compares what runs with what a configuration file asks for, and makes it so.
+
+use super::Session;
+use crate::exit_status::Failure;
+use crate::probation::{self, Since};
+use crate::shell;
+use crate::wait::{self, GroupGoal, ResourceGoal};
+use client::{Fate, GroupView, Reply, Win32Code};
+use config_file::{DesiredConfig, DisplayedValue, ObjectDiff, ValueDiff};
+use model::GroupState;
+use std::collections::{BTreeMap, BTreeSet};
+
+#[derive(Default)]
+pub(super) struct LiveState {
+    /// The groups to bring online (`true`) or offline, by name.
+    pub(super) requests: BTreeMap<String, bool>,
+    /// The groups that the file wants online, and that are meant to be online already.
+    online: Vec<GroupView>,
+    /// The running resources of the file's groups that have older properties than the stored ones, with their groups.
+    outdated: BTreeMap<String, String>,
+}
+
+impl LiveState {
+    pub(super) async fn read(session: &Session<'_>, desired: &DesiredConfig) -> Result<LiveState, Failure> {
+        let ids = Vec::from_iter(desired.positions.keys().filter_map(|path| path.strip_prefix("Groups\\")));
+        let mut groups = probation::current_views(session, ids.iter().copied()).await?;
+        let mut live = LiveState { requests: desired.group_states.clone(), ..LiveState::default() };
+        for group in ids.into_iter().filter_map(|id| groups.remove(id)) {
+            if live.requests.get(&group.name) != Some(&false) {
+                live.outdated.extend(group.to_restart.iter().map(|name| (name.clone(), group.name.clone())));
+            }
+            live.online.extend(desired.online_groups.contains(&group.id).then_some(group));
+        }
+        Ok(live)
+    }
+
+    /// Adds the groups that are started or stopped to the description of the changes.
+    pub(super) fn describe(&self, mut changes: Vec<ObjectDiff>) -> Vec<ObjectDiff> {
+        let requested = self.requests.iter().map(|(name, online)| (name, value("online", !online, *online)));
+        let unwell = self.online.iter().filter(|group| group.unwell).map(|group| {
+            let state = if group.state() == GroupState::Online { "not serving" } else { &group.state };
+            (&group.name, value("state", state, GroupState::Online.name()))
+        });
+        let mut values = BTreeMap::from_iter(requested.chain(unwell));
+        for group in changes.iter_mut().filter(|change| change.kind == "group") {
+            group.values.extend(values.remove(&group.name));
+        }
+        changes.extend(values.into_iter().map(|(name, value)| changed("group", name, "", value)));
+        changes
+    }
+
+    pub(super) fn describe_restarts(&self) -> impl Iterator<Item = ObjectDiff> {
+        self.outdated.iter().map(|(name, group)| changed("resource", name, group, value("needs restart", true, false)))
+    }
+
+    pub(super) fn outdated(&self) -> impl Iterator<Item = String> {
+        self.outdated.keys().cloned()
+    }
+
+    /// Starts and stops the groups, restarts the resources `to_restart`, and makes sure that all of it stays up. Returns
+    /// whether something is still pending.
+    pub(super) async fn converge(
+        &self,
+        session: &Session<'_>,
+        changes: &[ObjectDiff],
+        to_restart: &[String],
+    ) -> Result<bool, Failure> {
+        let has_new_resource = |group: &GroupView| {
+            changes.iter().any(|it| it.kind == "resource" && it.fate == Fate::Made && it.group == group.name)
+        };
+        let to_start = self.online.iter().filter(|group| group.unwell || has_new_resource(group));
+        let requests =
+            BTreeMap::from_iter(self.requests.clone().into_iter().chain(to_start.map(|it| (it.name.clone(), true))));
+        let (mut started, is_pending) = request_states(session, &requests).await?;
+        started.extend(restart(session, to_restart).await?);
+        if session.global.no_wait {
+            return Ok(is_pending);
+        }
+        let ids = BTreeSet::from_iter(started.iter().chain(self.online.iter().map(|group| &group.id)));
+        let mut current = probation::current_views(session, ids.iter().map(|id| id.as_str())).await?;
+        // A start does not help a group that is online, and does not serve.
+        let is_stuck = |before: &&GroupView| before.unwell && before.state() == GroupState::Online;
+        if let Some(now) = self.online.iter().filter(is_stuck).filter_map(|it| current.get(&it.id)).find(|it| it.unwell)
+        {
+            let message = format!("Group {} is online, and does not serve: {}", now.name, now.reason);
+            return Err(Failure::failed(Win32Code::ERROR_RESOURCE_FAILED, message)
+                .next(shell::quorate(&["explain", &now.name])));
+        }
+        let since = |id: &String| if started.contains(id) { Since::Now } else { Since::ItsStart };
+        let watched = ids.into_iter().filter_map(|id| Some((current.remove(id)?, since(id))));
+        probation::stay_online(session, watched.collect()).await?;
+        Ok(false)
+    }
+}
+
+/// Requests all states before it waits for any, because groups may depend on each other. Returns the IDs of the groups
+/// that were started, and whether any request was pending.
+async fn request_states(
+    session: &Session<'_>,
+    states: &BTreeMap<String, bool>,
+) -> Result<(BTreeSet<String>, bool), Failure> {
+    let (mut started, mut pending) = (BTreeSet::new(), Vec::new());
+    for (name, online) in states {
+        let before = session.client.group(name).await?;
+        let reply = match online {
+            true if before.persistent_state != 0 && before.state() == GroupState::Pending => Reply::Pending,
+            true => session.client.online_group(name, None).await?,
+            false => session.client.offline_group(name).await?,
+        };
+        if reply == Reply::Pending {
+            started.extend(online.then(|| before.id.clone()));
+            pending.push((before, if *online { GroupGoal::Online(None) } else { GroupGoal::Offline }));
+        }
+    }
+    let is_pending = !pending.is_empty();
+    for (before, goal) in pending.into_iter().filter(|_| !session.global.no_wait) {
+        wait::group(session, before, &goal).await?;
+    }
+    Ok((started, is_pending))
+}
+
+/// Restarts one resource after the other, unless it has been restarted with its provider. Returns the IDs of their groups.
+async fn restart(session: &Session<'_>, resources: &[String]) -> Result<Vec<String>, Failure> {
+    let mut groups = Vec::new();
+    for name in resources {
+        let before = session.client.group(&session.client.resource(name).await?.group_id).await?;
+        if !before.to_restart.contains(name) {
+            continue;
+        }
+        let resource = session.client.resource(name).await?;
+        session.client.restart_resource(name).await?;
+        groups.push(before.id.clone());
+        if !session.global.plan {
+            wait::resource(session, resource, ResourceGoal::Restarted).await?;
+            wait::running_again(session, vec![before]).await?;
+        }
+    }
+    Ok(groups)
+}
+
+fn value<T: ToString + Into<serde_json::Value>>(name: &str, before: T, after: T) -> ValueDiff {
+    let shown = |value: T| Some(DisplayedValue { text: value.to_string(), json: value.into() });
+    ValueDiff { name: name.into(), before: shown(before), after: shown(after) }
+}
+
+fn changed(kind: &'static str, name: &str, group: &str, value: ValueDiff) -> ObjectDiff {
+    ObjectDiff { kind, name: name.into(), group: group.into(), fate: Fate::Changed, values: vec![value] }
+}

@@ -1,0 +1,94 @@
+//! Tests that success means that it runs.
+
+use crate::support::bootstrap;
+use crate::support::shell::Shell;
+
+/// Writes a file in which Shop is online, and runs the script `app` with this argument.
+fn describe(argument: &str) -> String {
+    format!(
+        "echo \"{{apiVersion: quorate/v1, groups: {{Shop: {{online: yes, resources: {{shop: {{type: Generic Application, \
+         properties: {{CommandLine: sh app {argument}, CurrentDirectory: $PWD}}}}}}}}}}}}\" >file"
+    )
+}
+
+#[test]
+fn new_configuration_has_to_stay_online() {
+    let dir = tempfile::tempdir().unwrap();
+    let services = bootstrap(dir.path(), 1);
+    let sh = Shell(&services);
+    sh.fails("quorate role create application Short --command 'sleep 2'", "did not stay so");
+    sh.prints_no("quorate role create application Checked --command 'sleep 1000' HealthCheck=true 2>&1", "Making sure");
+    sh.ok("app G 'exec sleep 1000'; quorate group online G");
+    sh.prints_no("quorate group restart G 2>&1", "Making sure");
+    for restart in ["group restart G", "resource restart G-app"] {
+        sh.fails(&format!("quorate resource set G-app CommandLine='sleep 2'; quorate {restart}"), "did not stay so");
+        sh.ok("quorate group offline G; quorate resource set G-app CommandLine='sleep 1000'; quorate group online G");
+    }
+}
+
+#[test]
+fn apply_and_diff_judge_what_runs() {
+    let dir = tempfile::tempdir().unwrap();
+    let services = bootstrap(dir.path(), 1);
+    let sh = Shell(&services);
+    sh.ok(&describe("one"));
+    sh.fails("quorate apply file", "did not");
+    sh.fails("quorate apply file", "did not");
+    sh.eventually("quorate diff file | grep 'state: Failed -> Online'");
+    sh.ok("echo 'echo $1 >version; exec sleep 1000' >app; quorate apply file; quorate diff file");
+
+    sh.ok(&describe("two"));
+    for _ in 0..2 {
+        sh.prints("quorate apply file", "shop must be restarted");
+    }
+    sh.fails("quorate diff file", "needs restart");
+    sh.prints("quorate apply file --restart; quorate diff file; cat version", "two");
+}
+
+#[test]
+fn plan_holds_beside_a_failing_role() {
+    let dir = tempfile::tempdir().unwrap();
+    let services = bootstrap(dir.path(), 1);
+    let sh = Shell(&services);
+    sh.ok("app Mail 'exec sleep 1000'; app Shop 'exec sleep 1000' HealthCheck='test -e ready'; quorate group online Shop --no-wait");
+    let plan = sh.json("quorate group set Mail Description=new --plan");
+    assert_eq!(plan["groups"], serde_json::json!([]));
+    sh.ok("touch ready; quorate wait group:Shop --for online");
+    sh.ok(&format!("quorate group set Mail Description=new --if-unchanged {}", plan["token"]));
+}
+
+#[test]
+fn restart_of_a_group_is_completed_by_the_cluster() {
+    let dir = tempfile::tempdir().unwrap();
+    let services = bootstrap(dir.path(), 1);
+    let sh = Shell(&services);
+    sh.ok("app G 'echo >>starts; trap \"until test -e may-stop; do sleep 0.1; done; exit\" TERM; sleep 1000 & wait' TerminateDelay=60000");
+    sh.ok("quorate group online G; quorate group restart G --no-wait; touch may-stop");
+    sh.eventually("test $(wc -l <starts) = 2");
+}
+
+#[test]
+fn fault_goes_with_its_alert() {
+    let dir = tempfile::tempdir().unwrap();
+    let services = bootstrap(dir.path(), 1);
+    let sh = Shell(&services);
+    sh.ok("quorate export --file before; quorate alert create ops --command true --on quorum");
+    let provider = api::alert::FAULT_PROVIDER;
+    sh.prints(&format!("quorate health add 'alert ops' --provider '{provider}'; quorate health list"), "alert ops");
+    sh.ok("quorate apply before --prune");
+    sh.eventually("quorate health list >faults; ! grep 'alert ops' faults");
+}
+
+#[test]
+fn events_say_where_their_record_begins() {
+    let dir = tempfile::tempdir().unwrap();
+    let services = bootstrap(dir.path(), 1);
+    let sh = Shell(&services);
+    sh.ok("quorate health add disk --description 'The disk is worn out'");
+    sh.ok(r#"for round in $(seq 22); do
+        { echo 'apiVersion: quorate/v1'; echo groups:; seq -f "  G%g: {properties: {Description: r$round}}" 100; } | quorate apply -
+    done"#);
+    sh.prints("quorate events --since yesterday --level warning", "worn out");
+    sh.prints("quorate events G1 --since yesterday 2>&1", "except for warnings, errors and failovers since");
+    sh.prints_no("quorate events 2>&1", "no longer retained");
+}
