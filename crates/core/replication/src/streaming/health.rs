@@ -48,8 +48,11 @@ impl fmt::Display for Fault {
 }
 
 impl Record {
+    /// A primary judges itself whether it is unreachable, because its standbys cannot tell that from busy.
     pub fn fault(&self, node: Node) -> Option<Fault> {
-        self.replicas.get(&node)?.report.details.health.fault
+        let is_primary = self.primary.as_ref().is_some_and(|primary| primary.node == node);
+        let reported = self.replicas.get(&node)?.report.details.health.fault;
+        reported.or((!is_primary && self.is_unreached(node)).then_some(Fault::Unreachable))
     }
 
     /// Returns why the clients of the primary get no commit.
@@ -62,10 +65,13 @@ impl Record {
         self.replicas[&self.serving()?].report.details.health.inquiry
     }
 
-    /// Returns whether a standby has lost the primary, and none reaches it.
     pub fn is_primary_unreached(&self) -> bool {
-        let Some(primary) = self.serving() else { return false };
-        let reached = self.replicas.values().filter_map(|replica| replica.report.details.health.reached.get(&primary));
+        self.serving().is_some_and(|primary| self.is_unreached(primary))
+    }
+
+    /// Returns whether a replica has lost the server of `node`, and none reaches it.
+    fn is_unreached(&self, node: Node) -> bool {
+        let reached = self.replicas.values().filter_map(|replica| replica.report.details.health.reached.get(&node));
         reached.max() == Some(&false)
     }
 
@@ -83,10 +89,11 @@ impl Record {
         });
         let is_reached =
             |node| self.replicas.values().filter_map(answer).any(|it| it.reached.get(&node) == Some(&true));
+        let is_open = |node| if is_cut_off { is_reached(node) } else { !self.is_unreached(node) };
         // A server whose port is closed can still be a standby.
         fit.len() + usize::from(is_cut_off) > self.policy.minimum
             && self.quorums.iter().all(|quorum| quorum.is_covered_by(&fit))
-            && fit.iter().any(|&node| may_own(node) && !self.is_lagging(node) && (!is_cut_off || is_reached(node)))
+            && fit.iter().any(|&node| may_own(node) && !self.is_lagging(node) && is_open(node))
     }
 }
 
@@ -138,5 +145,13 @@ mod tests {
         let mut alone = record(Fault::DiskHangs);
         alone.quorums.push(Quorum::alone(2, 1));
         assert!(!alone.has_successor(|_| true));
+    }
+
+    #[test]
+    fn standby_whose_port_is_closed_is_no_successor() {
+        let mut record = record(Fault::DiskHangs);
+        record.replicas.get_mut(&3).unwrap().report.details.health.reached.insert(2, false);
+        assert_eq!([record.fault(2), record.fault(3)], [Some(Fault::Unreachable), None]);
+        assert!(!record.has_successor(|node| node == 2) && record.has_successor(|node| node == 3));
     }
 }

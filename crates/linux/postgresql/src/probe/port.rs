@@ -19,13 +19,15 @@ const INTERVAL: Duration = Duration::from_secs(2);
 /// Long enough for one repeated SYN.
 const TIMEOUT: Duration = Duration::from_millis(1_500);
 
-/// What is known about the port of the primary.
+/// What is known about the ports of the primary and its predecessors.
 #[derive(Default)]
 struct Watched {
     /// A firewall may always have kept the nodes from an address that clients do reach. Its silence says nothing.
     ever_reached: BTreeSet<Option<String>>,
     term: u64,
     failing_for: Duration,
+    /// Primaries that were lost during an inquiry. Such a server can go on as a standby, with its port still closed.
+    lost: BTreeSet<Node>,
 }
 
 impl Probes {
@@ -35,15 +37,24 @@ impl Probes {
             let (probing, instruction) = (self.probing(), self.assignments.borrow().instruction.clone());
             let (upstream, mut reached) = (instruction.action.upstream(), BTreeMap::<Node, bool>::new());
             // The primary comes last, so that its failure is newer than the success of its successor.
-            for (node, peer) in
-                probing.peers.iter().filter(|(node, _)| probing.inquiry.is_some() && Some(**node) != upstream)
-            {
-                reached.extend(is_reached(peer).await.then_some((*node, true)));
+            for (&node, peer) in probing.peers.iter().filter(|(node, _)| Some(**node) != upstream) {
+                let was_lost = watched.lost.contains(&node);
+                if (was_lost || probing.inquiry.is_some()) && is_reached(peer).await {
+                    watched.lost.remove(&node);
+                    reached.insert(node, true);
+                } else if was_lost {
+                    reached.insert(node, false);
+                }
             }
             match upstream.and_then(|node| probing.peers.get_key_value(&node)) {
-                Some((node, peer)) => {
-                    reached
-                        .extend(self.probe_primary(&mut watched, instruction.term, peer).await.map(|it| (*node, it)));
+                Some((&node, peer)) => {
+                    let answer = self.probe_primary(&mut watched, instruction.term, peer).await;
+                    match answer {
+                        Some(true) => _ = watched.lost.remove(&node),
+                        Some(false) if probing.inquiry.is_some() => _ = watched.lost.insert(node),
+                        _ => {}
+                    }
+                    reached.extend(answer.map(|it| (node, it)));
                 }
                 None => watched.failing_for = Duration::ZERO,
             }

@@ -73,6 +73,10 @@ fn primary_is_replaced(nodes: usize, fault: Fault) {
     let gap = it.ok(clients.gap_since(began, DEADLINE).ok_or(lab::Skip("no commit".into())));
     eprintln!("{fault:?} with {nodes} replicas: no commit for {gap:?}");
     assert_eq!(it.ok(clients.missing(&it.db.lab, ADDRESS)), [0, 0]);
+    if fault == Fault::PortClosed {
+        it.eventually("n2", "quorate replica list | grep -E 'n1 .*streaming.*port cannot be reached'");
+        it.sh("n2", "! quorate group move DB n1");
+    }
     if fault != READ_ONLY {
         it.heal(fault, &["n1"]);
         assert_ne!(it.healthy(), "n1");
