@@ -149,12 +149,7 @@ impl Probes {
     fn update(&self, change: impl FnOnce(&mut Findings)) {
         let (mut findings, term) = (self.findings.borrow_mut(), self.serving().map(|(term, _)| term));
         change(&mut findings);
-        self.reports.send_if_modified(|report| {
-            let health = findings.health(&report.details.health, term);
-            let has_changed = std::mem::replace(&mut report.details.health, health) != report.details.health;
-            report.sequence += u64::from(has_changed);
-            has_changed
-        });
+        self.reports.send_if_modified(|report| add_health(report, findings.health(&report.details.health, term)));
     }
 
     async fn wait_for(&self, condition: impl FnMut(&Assignment) -> bool) {
@@ -172,9 +167,27 @@ impl Probes {
     }
 }
 
+/// Returns whether to send the report. The first one is the supervisor's: without the ID of the data, it would tell the
+/// cluster that the data is gone.
+fn add_health(report: &mut Report, health: Health) -> bool {
+    let has_changed = std::mem::replace(&mut report.details.health, health) != report.details.health;
+    let is_due = has_changed && report.sequence > 0;
+    report.sequence += u64::from(is_due);
+    is_due
+}
+
 #[cfg(test)]
 mod tests {
     use super::*;
+
+    #[test]
+    fn probes_do_not_report_before_the_data_is_examined() {
+        let (mut report, health) = (Report::default(), Health { is_short_of_room: true, ..Health::default() });
+        assert!(!add_health(&mut report, health.clone()));
+        assert_eq!((report.sequence, &report.details.health), (0, &health));
+        report.sequence = 1;
+        assert!(!add_health(&mut report, health) && add_health(&mut report, Health::default()));
+    }
 
     #[test]
     fn each_fault_opens_an_inquiry_that_only_later_probes_answer() {

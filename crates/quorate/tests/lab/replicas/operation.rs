@@ -25,6 +25,7 @@ fn new_database_is_reached_with_its_password_and_is_operated() {
     it.eventually("n1", "quorate replica list | grep 'restart for max_connections'");
     it.sh("n1", "quorate resource restart DB-replica");
     assert_eq!(sql("'show max_connections'"), "150");
+    assert!(!it.sh("n1", "quorate events --limit 0").contains("was replaced"));
 
     // Mistakes reach all replicas, and must not keep any of them from starting.
     it.sh("n1", "quorate resource set DB-replica Settings=fsync=off 2>&1 | grep 'the cluster manages'");
