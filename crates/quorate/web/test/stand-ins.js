@@ -51,7 +51,7 @@ function accepts(port) {
 async function cloudWitness() {
     const { server, port } = await listen();
     await once(server.close(), 'close');
-    const cloud = spawn('moto_server', ['--host', '127.0.0.1', '--port', String(port)], { stdio: 'ignore' });
+    const cloud = spawn(`${import.meta.dirname}/../../../testing/lab/fake-s3`, [String(port)], { stdio: 'ignore' });
     process.on('exit', () => cloud.kill());
     const endpoint = `http://127.0.0.1:${port}`;
     await until('the cloud is there', () => accepts(port));

@@ -57,7 +57,7 @@ pub use outage::{
 pub use partition::{Cut, Traffic};
 pub use probe::Probe;
 pub use process::{Process, kill, processes_mentioning};
-pub use programs::{Skip, tool, workspace_binary, workspace_library};
+pub use programs::{FAKE_S3, Skip, tool, workspace_binary, workspace_library};
 pub use services::{Service, Services};
 pub use skip::{or_skip, program_or_skip, root_or_skip, skip, skipped};
 pub use sync_latency::SyncLatency;

@@ -5,6 +5,9 @@ use std::path::{Path, PathBuf};
 use std::process::{Command, Stdio};
 use std::sync::OnceLock;
 
+/// Needs `moto_server`, and takes a port.
+pub const FAKE_S3: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/fake-s3");
+
 /// The lab's error: one line that says what failed or is missing on this machine. Tests may use it as the reason to
 /// skip.
 #[derive(Clone, PartialEq, Eq, Debug)]

@@ -112,9 +112,11 @@ impl Cluster {
         });
     }
 
-    /// Returns the size of a snapshot, as the length of its debug output.
+    /// Returns the size of a snapshot, as the length of its debug output. The archive of events fills too slowly for
+    /// this test, and has its own.
     fn size(&self) -> usize {
-        format!("{:?}", self.state.to_image()).len()
+        let archive = Vec::from_iter(self.state.archived_events_after(0));
+        format!("{:?}", self.state.to_image()).len() - format!("{archive:?}").len()
     }
 }
 

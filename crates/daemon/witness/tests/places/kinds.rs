@@ -52,9 +52,10 @@ impl Kind {
     fn cloud(provider: Provider, program: &str) -> Option<Kind> {
         let port = lab::services::free_ports(1);
         let directory = tempfile::tempdir().unwrap();
-        let mut command = Command::new(lab::program_or_skip(program)?);
+        let program = lab::program_or_skip(program)?;
+        let mut command = Command::new(if provider == Provider::S3 { lab::FAKE_S3.into() } else { program });
         match provider {
-            Provider::S3 => command.args(["--host", "127.0.0.1", "--port", &port.to_string()]),
+            Provider::S3 => command.arg(port.to_string()),
             Provider::Azure => command
                 .args(["--blobHost", "127.0.0.1", "--blobPort", &port.to_string(), "--silent"])
                 .args(["--skipApiVersionCheck", "--inMemoryPersistence", "--disableTelemetry"]),

@@ -52,21 +52,29 @@ fn marks(text: &str) -> BTreeSet<String> {
 }
 
 fn read_routes(https: &Https, token: &str) -> String {
-    let mut text = String::new();
+    // One connection for all, because a handshake takes longer than most answers.
+    let mut curl = https.curl(1, token, "GET /status");
     for (path, _) in https.expect(200, "GET /openapi.json")["paths"].as_object().unwrap() {
         for name in ["G", "G-app", "Dying", "Dying-app", "n1", "probe", "log", "dump"] {
             let parts = Vec::from_iter(path.split('/').map(|part| if part.starts_with('{') { name } else { part }));
             if path != "/events/stream" && (name == "G" || path.contains('{')) {
-                text += &stdout(&https.curl(1, token, &format!("GET {}", parts.join("/"))).output().unwrap());
+                curl.arg(format!("https://127.0.0.1:{}/api/v1{}", https.port, parts.join("/")));
             }
         }
     }
-    text
+    stdout(&curl.output().unwrap())
 }
 
 #[test]
 fn only_full_access_shows_passwords_files_and_output() {
-    let Some(https) = Https::start(1) else { return };
+    let Some(mut https) = Https::start(1) else { return };
+    // Another test may have the default port.
+    let (address, settings) = (lab::services::free_address(), https.services.files(1).join("node.toml"));
+    std::fs::write(&settings, format!("web_listen = '{address}'\n{}", std::fs::read_to_string(&settings).unwrap()))
+        .unwrap();
+    https.services.node(1).stop();
+    https.services.node(1).start();
+    https.services.wait_all_up();
     let sh = Shell(&https.services);
     sh.ok(PLANT);
     sh.eventually("quorate events | grep MARKcheckOutputKRAM && quorate events | grep MARKhookOutputKRAM");
@@ -94,7 +102,7 @@ fn only_full_access_shows_passwords_files_and_output() {
     assert_eq!(marks(&sh.ok("quorate report report.tgz; tar -xOf report.tgz")), BTreeSet::new());
 
     // Every user of the node can read these.
-    let metrics = sh.ok("curl --silent --fail --noproxy '*' $(grep -rhIo 'http://[^ ]*/metrics' . | head -1)");
+    let metrics = sh.ok(&format!("curl --silent --fail --noproxy '*' http://{address}/metrics"));
     assert!(metrics.contains("G-app") && marks(&metrics).is_empty(), "{metrics}");
     let logs =
         sh.ok("cat /proc/[0-9]*/cmdline 2>/dev/null || true; quorate report --private all.tgz; tar -xOf all.tgz");
