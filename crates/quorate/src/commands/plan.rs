@@ -24,10 +24,7 @@ use model::Win32Code;
 use model::flags::DrainFlags;
 use std::cell::RefCell;
 use std::rc::Rc;
-
-/// Maximum number of attempts. On a busy cluster, events can occur between the plan and the change several times in a
-/// row.
-const ATTEMPTS_MAX: usize = 5;
+use std::time::Instant;
 
 /// Receives a plan that should not be printed.
 pub(crate) type PlanSlot = Rc<RefCell<Option<client::PlanView>>>;
@@ -172,7 +169,9 @@ pub(super) fn run_unchanged(
         let message = format!("{token:?} is not a token printed by `--plan`");
         return Err(Failure::usage(message).next("quorate plan --help"));
     };
-    for _ in 0..ATTEMPTS_MAX {
+    // On a busy cluster, events can occur between the plan and the change many times in a row.
+    let (began, mut tried_at) = (Instant::now(), None);
+    loop {
         let slot = PlanSlot::default();
         let planning = Global { plan: true, if_unchanged: None, keep_plan: Some(Rc::clone(&slot)), ..global.clone() };
         drop(super::run(command.clone(), &planning, &output.muted())?);
@@ -182,11 +181,13 @@ pub(super) fn run_unchanged(
         let executing = Global { if_unchanged: None, only_at: Some(plan.next_event), ..global.clone() };
         match super::run(command.clone(), &executing, output) {
             // Something happened in between, but it may be irrelevant. Plan again.
-            Err(failure) if failure.refusal.code == Win32Code::ERROR_REVISION_MISMATCH => {}
+            Err(failure)
+                if failure.refusal.code == Win32Code::ERROR_REVISION_MISMATCH
+                    && tried_at.replace(plan.next_event) != Some(plan.next_event)
+                    && began.elapsed() < global.timeout => {}
             result => return result,
         }
     }
-    Err(plan_changed_error())
 }
 
 fn plan_changed_error() -> Failure {
