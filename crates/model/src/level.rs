@@ -50,7 +50,7 @@ pub enum Feature {
     ServingProviders,
     /// Warnings, errors and failovers outlast other events.
     EventArchive,
-    /// The properties of a task, and consents such as GiveUpData, need no restart.
+    /// The properties of a task, and consents such as GiveUpData, need no restart; a write to the registry can need one.
     LiveChanges,
 }
 

@@ -139,8 +139,11 @@ impl Exporter<'_> {
             entries.push_non_empty(relation.field, relation.tree(key.value(relation.value), &self.names));
         }
         // A copy of one group must not start beside its original.
-        if is_group && self.is_whole_cluster {
-            entries.push("online", Tree::Bool(stored::is_online(key)));
+        if is_group
+            && self.is_whole_cluster
+            && let Some(is_online) = stored::is_online(self.hive, key)
+        {
+            entries.push("online", Tree::Bool(is_online));
         }
         if class == keys::RESOURCES {
             // Also an empty list, because a file without the key leaves the checkpoints alone.

@@ -10,6 +10,8 @@ use model::hive::Key;
 use model::{Hive, ObjectKind, near_name};
 use std::collections::{BTreeMap, BTreeSet};
 
+const PERSISTENT_STATE: &str = "PersistentState";
+
 /// Returns a multi-string value, or an empty list if it is missing.
 pub(crate) fn list<'a>(key: &'a Key, name: &str) -> &'a [String] {
     api::stored::list(key, name).unwrap_or_default()
@@ -137,9 +139,17 @@ impl NameIndex {
     }
 }
 
-/// Returns whether a group is meant to be online.
-pub(crate) fn is_online(group: &Key) -> bool {
-    number(group, "PersistentState") != 0
+/// Returns whether a group is meant to be online, and `None` if only single resources of it were brought online.
+pub(crate) fn is_online(hive: &Hive, group: &Key) -> Option<bool> {
+    let (is_requested, resources) = (number(group, PERSISTENT_STATE) != 0, list(group, keys::CONTAINS));
+    let is_wanted = |id: &String| match hive.key(keys::RESOURCES).and_then(|all| all.subkey(id)) {
+        Some(resource) if resource.value(PERSISTENT_STATE).is_some() => number(resource, PERSISTENT_STATE) != 0,
+        _ => is_requested,
+    };
+    match resources.iter().any(is_wanted) {
+        true => is_requested.then_some(true),
+        false => Some(is_requested && resources.is_empty()),
+    }
 }
 
 /// Returns the checkpoints of a resource: files, then keys.

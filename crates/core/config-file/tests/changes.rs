@@ -441,7 +441,7 @@ proptest! {
             let found = DiffFormatter::new(&desired.hive).describe(&difference(cluster.state.hive(), &desired.hive));
             prop_assert_eq!(found.is_empty() && desired.group_states.is_empty(), cluster.export() == file, "{:?}", found);
         }
-        let without_states = |text: &str| text.replace("online: true", "online: false");
+        let without_states = |text: &str| text.replace("    online: true\n", "").replace("    online: false\n", "");
         // What runs may forbid a change, such as that of its possible owners.
         if cluster.apply(&file, true).is_ok() {
             prop_assert_eq!(without_states(&cluster.export()), without_states(&file));

@@ -49,6 +49,9 @@ pub(super) async fn export(session: &Session<'_>, args: Export) -> Result<Outcom
 pub(super) async fn apply(session: &Session<'_>, args: Apply) -> Result<Outcome, Failure> {
     let file = args.file.or(args.filename).expect("only --schema does without");
     let source = Source::read(session, file, args.prune, args.keep_states)?;
+    if args.restart {
+        LiveState::require_service(session).await?;
+    }
     let outcome = apply_source(session, &source, args.restart).await?;
     if let Ok(groups) = session.client.groups().await {
         session.warn_without_fencing(groups.into_iter().map(|group| group.id).collect()).await;
@@ -60,8 +63,9 @@ pub(super) async fn apply(session: &Session<'_>, args: Apply) -> Result<Outcome,
 pub(super) async fn diff(session: &Session<'_>, args: Diff) -> Result<Outcome, Failure> {
     let found = async {
         let source = Source::read(session, args.file.or(args.filename).expect("one is required"), args.prune, false)?;
+        LiveState::require_service(session).await?;
         let mut plan = source.plan(session).await?;
-        plan.changes.extend(plan.live.describe_restarts());
+        plan.live.describe_restarts(&mut plan.changes);
         let count = plan.changes.len() + plan.skipped;
         let message = match count {
             0 => format!("No differences: {}", source.describe_no_difference()),
@@ -338,7 +342,12 @@ async fn apply_source(session: &Session<'_>, source: &Source, restarts: bool) ->
                 }
                 (view.change, view.to_restart) = (number, done.change.map(|it| it.to_restart).unwrap_or_default());
                 view.offline_groups = new_offline_groups(session, &plan).await?;
-                return finish(session, &plan, view, restarts).await.map_err(Failure::after_changes);
+                let stored = view.message.clone();
+                let finished = finish(session, &plan, view, restarts).await.map_err(Failure::after_changes);
+                if finished.is_err() && number.is_some() && !session.output.is_json() {
+                    session.output.note(&stored);
+                }
+                return finished;
             }
             Err(refusal) if refusal.code == Win32Code::ERROR_REVISION_MISMATCH && attempts < attempts_max => {}
             Err(refusal) => return Err(source.explain_refusal(session, &plan, refusal)),
@@ -353,10 +362,20 @@ async fn finish(
     mut view: ConfigurationView,
     restarts: bool,
 ) -> Result<Outcome, Failure> {
-    let outdated = BTreeSet::from_iter(view.to_restart.drain(..).chain(plan.live.outdated()));
+    let mut outdated = BTreeSet::from_iter(view.to_restart.drain(..).chain(plan.live.outdated()));
+    // A planned change has no entry in the history to name them.
+    if session.global.plan {
+        let is_in_file = |group: &client::GroupView| plan.positions.contains_key(&format!("Groups\\{}", group.id));
+        outdated.extend(session.client.groups().await?.into_iter().filter(is_in_file).flat_map(|it| it.to_restart));
+    }
     let (to_restart, left): (Vec<_>, Vec<_>) = outdated.into_iter().partition(|_| restarts && !session.global.dry_run);
     let is_pending = !session.global.dry_run && plan.live.converge(session, &plan.changes, &to_restart).await?
         || view.code == Win32Code::ERROR_IO_PENDING.number();
+    if plan.skipped > 0 && !session.global.plan && !session.global.dry_run {
+        let message = "The file was applied except for its webhooks, whose URLs the cluster does not have";
+        let failure = Failure::failed(Win32Code::ERROR_INVALID_DATA, message);
+        return Err(failure.next("quorate alert create --help"));
+    }
     if !to_restart.is_empty() {
         view.message += &format!("; restarted {}", to_restart.join(", "));
     }

@@ -29,9 +29,22 @@ impl LiveState {
             if live.requests.get(&group.name) != Some(&false) {
                 live.outdated.extend(group.to_restart.iter().map(|name| (name.clone(), group.name.clone())));
             }
+            let is_partial = group.state() == GroupState::PartialOnline && !group.unwell;
+            if is_partial && desired.online_groups.contains(&group.id) {
+                let (name, start) = (&group.name, shell::quorate(&["group", "online", &group.name]));
+                session.output.warn(&format!("some resources of {name} are offline by request; `{start}` starts them"));
+            }
             live.online.extend(desired.online_groups.contains(&group.id).then_some(group));
         }
         Ok(live)
+    }
+
+    /// Refuses if the service is too old to say which resources need a restart. It cannot assess the cluster either.
+    pub(super) async fn require_service(session: &Session<'_>) -> Result<(), Failure> {
+        match session.client.brief_assessment(Vec::new()).await {
+            Err(refusal) if refusal.code == Win32Code::ERROR_CLUSTER_OLD_VERSION => Err(refusal.into()),
+            _ => Ok(()),
+        }
     }
 
     /// Adds the groups that are started or stopped to the description of the changes.
@@ -49,8 +62,14 @@ impl LiveState {
         changes
     }
 
-    pub(super) fn describe_restarts(&self) -> impl Iterator<Item = ObjectDiff> {
-        self.outdated.iter().map(|(name, group)| changed("resource", name, group, value("needs restart", true, false)))
+    pub(super) fn describe_restarts(&self, changes: &mut Vec<ObjectDiff>) {
+        for (name, group) in &self.outdated {
+            let value = value("needs restart", true, false);
+            match changes.iter_mut().find(|change| change.kind == "resource" && change.name == *name) {
+                Some(change) => change.values.push(value),
+                None => changes.push(changed("resource", name, group, value)),
+            }
+        }
     }
 
     pub(super) fn outdated(&self) -> impl Iterator<Item = String> {

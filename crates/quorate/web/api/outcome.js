@@ -133,7 +133,8 @@ const groupCheck = (group, goal, before, target) => async () => {
         cancel: now.state !== 'Failed',
     };
     const attempts = now.resource_details.map(it => it.attempt);
-    const isNew = goal === 'restart' ? before?.to_restart.length : goal === 'online' && !before;
+    const wasDown = before?.state === 'Offline' || before?.resource_details.some(it => it.state === 'Failed');
+    const isNew = goal === 'restart' ? wasDown || before?.to_restart.length : goal === 'online' && !before;
     const verdict = verdictOn(now, goal, reached[goal] && isOnTarget, now.waiting ?? now.reason, attempts);
     return { ...verdict, probationMs: isNew ? now.probation_ms : 0 };
 };

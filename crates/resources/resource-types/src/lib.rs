@@ -41,7 +41,7 @@ pub use context::{Capabilities, Context, NodeIdentity, Reporter, resource_direct
 pub use exec::command_line::{CommandLineError, split_command_line};
 pub use stopwatch::Stopwatch;
 pub use types::{Constructor, DrbdReplicas, MACHINE_MEMORY, MACHINE_MIGRATION, constructor};
-pub use validation::{Requirement, check_property, requirements};
+pub use validation::{Requirement, check_live_property, check_property, requirements};
 
 use model::{Value, Win32Code};
 use std::pin::Pin;

@@ -21,6 +21,18 @@ const SERVICE: &str = schema::generic_service::TYPE.implementation;
 const TASK: &str = schema::scheduled_task::TYPE.implementation;
 const VIRTUAL_MACHINE: &str = schema::virtual_machine::TYPE.implementation;
 
+/// Checks the change of a property of a resource that is online. A task has no further start at which it could fail.
+pub fn check_live_property(start: &Start, name: &str) -> Result<(), Failure> {
+    let is_task = resource_schema::find(&start.type_name).is_some_and(|known| known.implementation == TASK);
+    match ["Schedule", "CommandLine"].into_iter().find(|required| is_task && fold::equals(required, name)) {
+        Some(name) if start.text(name).trim().is_empty() => {
+            let task = &start.resource_name;
+            Err(ConfigError::invalid(format!("{name} of the task {task} cannot be empty while it is online")).into())
+        }
+        _ => Ok(()),
+    }
+}
+
 /// Checks one property with the parser that a start would use. An empty one passes, because properties can be set in
 /// any order. `subnets` are the cluster's networks.
 pub fn check_property(start: &Start, name: &str, subnets: &[Subnet]) -> Result<(), Failure> {
@@ -31,10 +43,6 @@ pub fn check_property(start: &Start, name: &str, subnets: &[Subnet]) -> Result<(
     let text = start.text(name);
     if name == schema::libvirt_domain::DOMAIN_XML && !text.is_empty() {
         libvirt::Definition::parse(text)?.storage()?;
-    }
-    // A task that is online has no start at which it could fail.
-    if known.implementation == TASK && ["Schedule", "CommandLine"].contains(&name) && text.trim().is_empty() {
-        Err(ConfigError::invalid(format!("{name} of a task cannot be empty; to suspend the task, take it offline")))?;
     }
     if start.list(name).is_empty() || secret::references(text).next().is_some() {
         return Ok(());

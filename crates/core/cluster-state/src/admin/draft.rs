@@ -29,7 +29,7 @@ pub(crate) struct Draft {
 }
 
 /// Changed properties by object and scope.
-type ChangesByObject = BTreeMap<(Object, PropertyScope), PropertyChanges>;
+pub(crate) type ChangesByObject = BTreeMap<(Object, PropertyScope), PropertyChanges>;
 
 type PropertyChanges = Vec<ChangedProperty>;
 
@@ -77,6 +77,10 @@ impl Draft {
             registry: Vec::new(),
             properties: BTreeMap::new(),
         }
+    }
+
+    pub(crate) fn changed_properties(&self) -> &ChangesByObject {
+        &self.properties
     }
 
     /// Returns the hive with all changes so far.

@@ -96,7 +96,10 @@ impl State {
     fn gaps(&self, kind: ObjectKind, at: WallTime, has_refused: bool) -> Vec<String> {
         let mut gaps = Vec::new();
         if self.events.front().is_none_or(|oldest| oldest.wall > at) {
-            gaps.push("The retained events do not go back that far.");
+            gaps.push(match self.archive.front().is_some_and(|oldest| oldest.wall <= at) {
+                true => "Only warnings, errors and failovers go back that far: see `quorate events --limit 0`.",
+                false => "The retained events do not go back that far.",
+            });
         }
         if matches!(kind, ObjectKind::Group | ObjectKind::Resource) && !has_refused {
             gaps.push("The reasons against other nodes are recorded only when a group is placed.");

@@ -89,9 +89,10 @@ impl Builder<'_> {
             }
             None => self.prune_value(&item.path, keys::PREFERRED_OWNERS),
         }
-        let is_online = self.current.key(&item.path).is_some_and(stored::is_online);
+        let is_online =
+            self.current.key(&item.path).map_or(Some(false), |group| stored::is_online(self.current, group));
         match item.fields.get("online").map(|node| file_format::switch(node, "online")).transpose()? {
-            Some(online) if online != is_online => drop(self.group_states.insert(item.name.to_owned(), online)),
+            Some(online) if Some(online) != is_online => drop(self.group_states.insert(item.name.to_owned(), online)),
             Some(true) => drop(self.online_groups.insert(item.id.clone())),
             _ => {}
         }

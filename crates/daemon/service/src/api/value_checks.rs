@@ -94,6 +94,14 @@ fn check_values(state: &State, mut start: Start, changes: &[PropertyChange]) -> 
         changes.iter().map(|change| (fold(&change.name), change)).collect();
     start.properties.retain(|(name, _)| !changed.contains_key(&fold(name)));
     start.properties.extend(changed.values().filter_map(|change| Some((change.name.clone(), change.value.clone()?))));
+    if state.resource_runtime(start.resource).is_some_and(|it| it.state != model::ResourceState::Offline) {
+        changed.values().try_for_each(|change| resource_types::check_live_property(&start, &change.name)).map_err(
+            |failure| {
+                let next = format!("quorate resource offline {}", shell_word(&start.resource_name));
+                Refusal::new(Win32Code::ERROR_INVALID_PARAMETER, failure.message).next(next)
+            },
+        )?;
+    }
     let subnets: Vec<_> = state.config().networks.values().map(|network| network.subnet).collect();
     changed.values().try_for_each(|change| resource_types::check_property(&start, &change.name, &subnets)).map_err(
         |failure| {

@@ -83,8 +83,7 @@ pub(crate) enum GroupCommand {
     },
     /// Take a group offline, and bring it online again
     ///
-    /// Resources that were offline stay so, unless all were. If you interrupt the command in between, the group stays
-    /// offline. Copies restart one at a time instead.
+    /// Resources that were offline stay so, unless all were. Copies restart one at a time instead.
     Restart {
         /// Names or IDs
         #[arg(required = true, value_name = "GROUP")]

@@ -47,6 +47,13 @@ pub(crate) enum TaskCommand {
         #[arg(value_name = "PROPERTY=VALUE", value_parser = parse_assignment)]
         #[serde(deserialize_with = "json::assignments")]
         properties: Vec<Assignment>,
+        /// Reset the properties to their defaults; give only their names
+        #[arg(long, conflicts_with_all = ["schedule", "command"])]
+        reset: bool,
+        /// In JSON, a missing value is an explicit null.
+        #[arg(skip)]
+        #[serde(skip, default = "json::yes")]
+        resets_without_value: bool,
     },
     /// Run a task now, and wait for its result
     Run {

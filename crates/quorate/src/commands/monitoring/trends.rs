@@ -19,6 +19,12 @@ pub(crate) async fn trends(session: &Session<'_>) -> Result<Outcome, Failure> {
 }
 
 pub(crate) async fn timeline(session: &Session<'_>, group: Option<&str>, limit: u32) -> Result<Outcome, Failure> {
-    let views = Vec::from_iter(session.client.timeline(group, limit).await?.into_iter().map(PeriodView::from));
+    let periods = session.client.timeline(group, limit).await?;
+    if !session.output.is_json() && periods.iter().any(|period| period.start.is_empty()) {
+        session
+            .output
+            .note("The timeline covers the last 2,000 events; `quorate events --limit 0` has older failovers.");
+    }
+    let views = Vec::from_iter(periods.into_iter().map(PeriodView::from));
     Ok(Outcome::new(views, |views, page| timeline_page(page, views, &TimeZone::system())))
 }

@@ -26,7 +26,8 @@ pub(super) async fn run(session: &Session<'_>, group: &str) -> Result<Outcome, F
         }
         return Ok(copies::group_state(session, client.group(group).await?.into()).await);
     }
-    if !running.is_empty() && running.iter().all(|resource| resource.state() == ResourceState::Online) {
+    let is_up = !running.is_empty() && running.iter().all(|resource| resource.state() == ResourceState::Online);
+    if is_up {
         request_restarts(session, &running).await?;
         if session.global.no_wait {
             return Ok(Outcome::done(Reply::Pending, format!("Restarting {}", before.name)));
@@ -42,11 +43,13 @@ pub(super) async fn run(session: &Session<'_>, group: &str) -> Result<Outcome, F
         drop(offline(&waiting, group, false).await?);
         if stopped.is_empty() || running.is_empty() {
             let started = run_operation(session, group, client.online_group(group, None), GroupGoal::Online(None));
-            return started.await.map_err(Failure::after_changes);
+            let outcome = started.await.map_err(Failure::after_changes)?;
+            return probation::stays_online(session, group).await.map(|()| outcome);
         }
         start(&waiting, &running).await.map_err(Failure::after_changes)?;
     }
-    if !before.to_restart.is_empty() {
+    // What was down may have been changed, and has not shown that it can run.
+    if !is_up || !before.to_restart.is_empty() {
         probation::stays_online(session, group).await?;
     }
     Ok(copies::group_state(session, client.group(group).await?.into()).await)

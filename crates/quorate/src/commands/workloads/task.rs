@@ -27,6 +27,7 @@ pub(crate) async fn run(session: &Session<'_>, command: TaskCommand) -> Result<O
         }
         TaskCommand::Show { task } => show(session, &task).await,
         TaskCommand::Create { name, schedule, command, group, mut properties } => {
+            refuse_empty([(SCHEDULE, schedule.as_str()), ("CommandLine", command.as_str())])?;
             let has_shell = properties.iter().any(|given| given.name.eq_ignore_ascii_case("Shell"));
             let own = [(SCHEDULE, schedule), ("CommandLine", command)]
                 .into_iter()
@@ -34,14 +35,23 @@ pub(crate) async fn run(session: &Session<'_>, command: TaskCommand) -> Result<O
             properties.extend(own.map(|(name, text)| Assignment::text(name, &text)));
             create(session, &name, group, properties).await
         }
-        TaskCommand::Set { task, schedule, command, mut properties } => {
+        TaskCommand::Set { task, schedule, command, mut properties, reset, resets_without_value } => {
             let own = [(SCHEDULE, schedule), ("CommandLine", command)];
+            refuse_empty(own.iter().filter_map(|(name, text)| Some((*name, text.as_deref()?))))?;
             properties.extend(own.into_iter().filter_map(|(name, text)| Some(Assignment::text(name, &text?))));
-            set(session, find(session, &task).await?, properties).await
+            set(session, find(session, &task).await?, &Set { reset, resets_without_value, ..Set::of(properties) }).await
         }
         TaskCommand::Run { task } => run_now(session, find(session, &task).await?).await,
         TaskCommand::Delete { task } => delete(session, find(session, &task).await?).await,
     }
+}
+
+/// The cluster refuses this only for a task that is online, so that a restore can bring back an incomplete one.
+fn refuse_empty<'a>(given: impl IntoIterator<Item = (&'a str, &'a str)>) -> Result<(), Failure> {
+    given.into_iter().find(|(_, text)| text.trim().is_empty()).map_or(Ok(()), |(name, _)| {
+        let message = format!("{name} of a task cannot be empty; to suspend the task, take it offline");
+        Err(Failure::refused(Win32Code::ERROR_INVALID_PARAMETER, message))
+    })
 }
 
 async fn find(session: &Session<'_>, name: &str) -> Result<ResourceView, Failure> {
@@ -112,12 +122,12 @@ async fn create(
 }
 
 /// A few properties, such as MemoryLimit, need a restart. A run in progress is not interrupted for that.
-async fn set(session: &Session<'_>, task: ResourceView, assignments: Vec<Assignment>) -> Result<Outcome, Failure> {
-    if assignments.is_empty() {
+async fn set(session: &Session<'_>, task: ResourceView, set: &Set) -> Result<Outcome, Failure> {
+    if set.assignments.is_empty() {
         return Err(Failure::usage("Nothing to set").next("quorate task set --help"));
     }
     let object = Object::Resource(&task.id);
-    let changes = properties::scoped_changes(session, object, &Set::of(assignments)).await?;
+    let changes = properties::scoped_changes(session, object, set).await?;
     if session.client.commit(properties::with_changes(Transaction::new(), object, changes)).await? == Reply::Stored {
         if view(session, task.clone()).await?.runs.last().is_some_and(|run| run.result == RUNNING) {
             return Ok(Outcome::done(Reply::Stored, format!("Changed task {}, which is running", task.name)));
@@ -131,7 +141,12 @@ async fn set(session: &Session<'_>, task: ResourceView, assignments: Vec<Assignm
         }
         drop(super::resource::restart(session, &task.id).await.map_err(Failure::after_changes)?);
     }
-    show(session, &task.id).await
+    let mut view = view(session, find(session, &task.id).await?).await?;
+    // It names the next run, and the owner may not have heard of the new schedule yet.
+    if view.status == task.status_text && set.assignments.iter().any(|it| it.name.eq_ignore_ascii_case(SCHEDULE)) {
+        view.status.clear();
+    }
+    Ok(Outcome::page(view, render::task_page))
 }
 
 async fn run_now(session: &Session<'_>, task: ResourceView) -> Result<Outcome, Failure> {

@@ -22,8 +22,13 @@ fn new_configuration_has_to_stay_online() {
     sh.prints_no("quorate group restart G 2>&1", "Making sure");
     for restart in ["group restart G", "resource restart G-app"] {
         sh.fails(&format!("quorate resource set G-app CommandLine='sleep 2'; quorate {restart}"), "did not stay so");
-        sh.ok("quorate group offline G; quorate resource set G-app CommandLine='sleep 1000'; quorate group online G");
+        sh.eventually("quorate group offline G");
+        sh.ok("quorate resource set G-app CommandLine='sleep 1000'; quorate group online G");
     }
+    sh.fails(
+        "quorate group offline G; quorate resource set G-app CommandLine='sleep 2'; quorate group restart G",
+        "did not stay so",
+    );
 }
 
 #[test]
@@ -38,11 +43,49 @@ fn apply_and_diff_judge_what_runs() {
     sh.ok("echo 'echo $1 >version; exec sleep 1000' >app; quorate apply file; quorate diff file");
 
     sh.ok(&describe("two"));
+    sh.prints_no("quorate apply file --restart --plan", "No group would");
     for _ in 0..2 {
         sh.prints("quorate apply file", "shop must be restarted");
     }
     sh.fails("quorate diff file", "needs restart");
     sh.prints("quorate apply file --restart; quorate diff file; cat version", "two");
+}
+
+#[test]
+fn online_holds_for_the_resources() {
+    let dir = tempfile::tempdir().unwrap();
+    let services = bootstrap(dir.path(), 1);
+    let sh = Shell(&services);
+    sh.ok("app G 'exec sleep 1000' HealthCheck=true; quorate export --file down; quorate group online G; quorate export --file up");
+    for (by_hand, file, state) in [("offline", "up", "Online"), ("online", "down", "Offline")] {
+        sh.ok(&format!("quorate resource {by_hand} G-app; quorate export | quorate diff -"));
+        sh.fails(&format!("quorate diff {file}"), "online");
+        sh.ok(&format!("quorate apply {file}; quorate diff {file}; quorate group list | grep 'G *{state}'"));
+        sh.ok("quorate group offline G");
+    }
+}
+
+#[test]
+fn write_to_the_registry_needs_a_restart() {
+    let dir = tempfile::tempdir().unwrap();
+    let services = bootstrap(dir.path(), 1);
+    let sh = Shell(&services);
+    sh.ok("app G 'exec sleep 1000'; quorate group online G");
+    let key = format!("'Resources\\{}\\Parameters'", sh.json("quorate resource show G-app")["id"].as_str().unwrap());
+    sh.ok(&format!("quorate db set {key} OwnCounter 1; quorate export | quorate diff -"));
+    sh.fails(
+        &format!("quorate db set {key} CommandLine 'sleep 2000'; quorate export | quorate diff -"),
+        "needs restart",
+    );
+}
+
+#[test]
+fn skipped_webhook_is_no_success() {
+    let dir = tempfile::tempdir().unwrap();
+    let services = bootstrap(dir.path(), 1);
+    let sh = Shell(&services);
+    sh.ok("quorate alert create w --webhook http://127.0.0.1:1/; quorate export --file file; quorate apply file");
+    sh.fails("quorate alert delete w; quorate apply file", "except for its webhooks");
 }
 
 #[test]

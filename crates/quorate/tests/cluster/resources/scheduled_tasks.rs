@@ -71,6 +71,12 @@ fn edit_during_a_run_applies_to_the_next_one() {
     sh.ok("quorate task run T; quorate task set T --command 'echo newer >>runs'; quorate task run T");
     assert_eq!(sh.ok("cat runs"), "old\nnew\nnewer\n");
     sh.fails("quorate task set T --schedule ''", "cannot be empty");
+    sh.fails("quorate resource set T Schedule=", "cannot be empty");
+    sh.ok("quorate group offline T; quorate task set T --reset Schedule; quorate cluster backup incomplete");
+    sh.ok(
+        "quorate revert last; quorate cluster restore incomplete --force; quorate task set T --schedule '0 0 29 2 *'",
+    );
+    sh.ok("quorate group online T");
     sh.ok("quorate task set T --schedule '* * * * * *'");
     sh.eventually("test $(wc -l <runs) -gt 3");
 }

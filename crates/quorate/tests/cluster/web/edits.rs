@@ -81,6 +81,18 @@ fn fields_are_set_changed_and_reset() {
 }
 
 #[test]
+fn property_of_a_task_is_reset() {
+    let Some(https) = Https::start(1) else { return };
+    https.expect(200, r#"POST /tasks {"name": "it", "schedule": "0 0 29 2 *", "command": "true"}"#);
+    let properties = || https.expect(200, "GET /resources/it/properties?private=true");
+    let before = properties();
+    https.expect(200, r#"PATCH /tasks/it {"properties": {"RunTimeout": "1h"}}"#);
+    assert_ne!(properties(), before);
+    https.expect(200, r#"PATCH /tasks/it {"properties": {"RunTimeout": null}}"#);
+    assert_eq!(properties(), before);
+}
+
+#[test]
 fn properties_are_set_changed_and_reset() {
     let Some(https) = Https::start(1) else { return };
     https.expect(200, r#"POST /groups {"name": "G"}"#);

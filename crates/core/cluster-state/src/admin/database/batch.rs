@@ -27,7 +27,7 @@ impl Apply<'_> {
             record_step(&mut batch, root, before, step);
         }
         self.state.check_rules(&mut draft)?;
-        self.commit_and_record(draft);
+        self.commit_registry_writes(draft);
         Ok(batch)
     }
 }

@@ -51,6 +51,21 @@ impl Apply<'_> {
         self.commit_and_record(draft);
         Ok(reply)
     }
+
+    /// Commits what was written through the registry. A program may keep its own values beside the known properties.
+    pub(super) fn commit_registry_writes(&mut self, draft: Draft) {
+        for ((object, scope), changes) in draft.changed_properties() {
+            let Object::Resource(id) = object else { continue };
+            let is_known = |name: &str| self.state.property_row(object, *scope, name).is_some();
+            let changed = changes.iter().filter(|it| it.before != it.value && is_known(&it.name));
+            let names = Vec::from_iter(changed.map(|it| it.name.clone()));
+            let is_stored = || self.state.reply_for_change(object, *scope, &names) == Reply::Stored;
+            if self.state.has_live_changes() && !names.is_empty() && is_stored() {
+                self.state.config.with_copies(*id).into_iter().for_each(|id| self.require_restart(id));
+            }
+        }
+        self.commit_and_record(draft);
+    }
 }
 
 impl State {
@@ -187,6 +202,10 @@ impl State {
 }
 
 impl State {
+    fn has_live_changes(&self) -> bool {
+        self.version().supports(model::Feature::LiveChanges)
+    }
+
     /// Returns whether all changed properties take effect while the resource is online. OCF agents and some built-in
     /// types support that.
     fn applies_while_online(&self, resource: ResourceId, changed: &[String]) -> bool {
@@ -196,7 +215,7 @@ impl State {
         };
         match self.config.built_in_type(&config.type_name) {
             Some(built_in) => {
-                let is_new_level = self.version().supports(model::Feature::LiveChanges);
+                let is_new_level = self.has_live_changes();
                 let is_live = |name: &str| {
                     CONSENTS.contains(&name) && is_new_level
                         || built_in.reconfigurable.contains(&name)

@@ -82,7 +82,7 @@ impl Apply<'_> {
                 let mut draft = Draft::new(self.state);
                 draft.change_classified(kind, path, name, value)?;
                 self.state.check_rules(&mut draft)?;
-                self.commit_and_record(draft);
+                self.commit_registry_writes(draft);
             }
         }
         Ok(())
