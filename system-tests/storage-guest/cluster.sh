@@ -30,7 +30,7 @@ ask() {
 }
 must() {
     ask group list >/dev/null || fail "no node answers"
-    timeout 300 quorate --cluster "/q/n$(cat /q/good)/quorate.sock" "$@" >/q/answer 2>&1 || fail "quorate $*: $(cat /q/answer)"
+    timeout 300 quorate --cluster "/q/n$(cat /q/good)/quorate.sock" "$@" >/q/answer 2>&1 || fail "quorate $*: $(cat /q/answer)" >&2
     cat /q/answer
 }
 # Extracts a member from the output of `quorate -o json`.

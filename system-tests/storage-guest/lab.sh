@@ -86,7 +86,7 @@ nodes() {
             device=\$(readlink -f /sys/block/$path)
             mount -t tmpfs t /sys/block
             ln -s \$device /sys/block/$path
-            mount -t tmpfs t /ClusterStorage
+            mount -t tmpfs -o mode=755 t /ClusterStorage
             mount -t tmpfs t /run"
     done
 }

@@ -136,7 +136,7 @@ aliases() {
     begin "the alias of a LUN leads to another LUN on n2"
     mkdir -p /dev/disk/by-path
     for number in 1 2; do
-        on $number sh -c "mount -t tmpfs t /dev/disk/by-path; ln -s /dev/$(path_to 1 $number $number) /dev/disk/by-path/first"
+        on $number sh -c "mount -t tmpfs -o mode=755 t /dev/disk/by-path; ln -s /dev/$(path_to 1 $number $number) /dev/disk/by-path/first"
     done
     disk=$(show_lun 1)
     define 1 erp /dev/disk/by-path/first

@@ -163,10 +163,10 @@ confined() {
 
 array 1
 mkdir -p /srv/small
-mount -t tmpfs -o size=1M t /srv/small
+mount -t tmpfs -o size=1M,mode=755 t /srv/small
 nodes
 link=/dev/disk/by-id/wwn-0x${id#naa.}
-for number in 1 2 3; do on $number sh -c "mount -t tmpfs t /dev/disk/by-id && ln -s /dev/$(path_of $number) $link"; done
+for number in 1 2 3; do on $number sh -c "mount -t tmpfs -o mode=755 t /dev/disk/by-id && ln -s /dev/$(path_of $number) $link"; done
 form 2000
 must cluster set QuarantineThreshold=0
 run_steps own_lun disk_of_group halts confined
