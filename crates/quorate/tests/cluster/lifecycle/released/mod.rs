@@ -73,7 +73,10 @@ impl Record {
         assert_nothing_lost(&self.answers, &answers, when);
         // The first release has no `export`.
         if self.path("export.yaml").exists() {
-            let diff = dev.command(&["diff"]).arg(self.path("export.yaml")).output().unwrap();
+            // `diff` also judges what runs, and a group may still be starting.
+            let compare = || dev.command(&["diff"]).arg(self.path("export.yaml")).output().unwrap();
+            let diff = lab::wait::within(DEADLINE, || Some(compare()).filter(|it| it.status.success()))
+                .unwrap_or_else(compare);
             assert!(diff.status.success(), "{when}: {}{}", stdout(&diff), stderr(&diff));
         }
         answers
