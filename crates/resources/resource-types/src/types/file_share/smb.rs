@@ -187,7 +187,6 @@ impl SmbShare {
             format!("smb ports = {PORT}"),
             "disable netbios = yes".into(),
             format!("passdb backend = tdbsam:{PASSWORD_DATABASE}"),
-            "smb encrypt = desired".into(),
             "map to guest = Bad User".into(),
             "load printers = no".into(),
             "printcap name = /dev/null".into(),
