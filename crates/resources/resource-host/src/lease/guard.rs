@@ -18,6 +18,7 @@ use crate::process::cgroup::Cgroup;
 use crate::process::children::SUBREAPER_EXIT_TIMEOUT;
 use crate::process::freezer::Freezer;
 use crate::process::sweep::{EnvMarker, kill_exact};
+use crate::realtime;
 use crate::services::held_service::{HeldService, QUIET_PERIOD};
 use ip_address::journal;
 use model::BootTime;
@@ -121,6 +122,9 @@ impl GuardMessage {
 
 /// Runs the guard until the host is done, or is dead and has been cleaned up after.
 pub fn run() -> ExitCode {
+    // The service's backstop has this priority, and kills what a busy machine has kept us from freezing in time.
+    realtime::set_thread_priority();
+    realtime::lock_memory();
     let runtime = tokio::runtime::Builder::new_current_thread().enable_all().build();
     match runtime.and_then(|runtime| runtime.block_on(Guard::watch_host())) {
         Ok(()) => ExitCode::SUCCESS,

@@ -67,6 +67,15 @@ fn needs_terminate(node: &Node, body: &str) -> Start {
     Start { group: group_bytes(2), freezable: false, ..script(node, 2, 1, body) }
 }
 
+/// The backstop has real-time priority, and kills what is not frozen in time.
+#[tokio::test(flavor = "current_thread")]
+async fn guard_has_the_priority_of_the_backstop() {
+    let is_permitted = std::thread::spawn(resource_host::realtime::set_thread_priority).join().unwrap();
+    let Some((node, _host, _)) = writer().await else { return };
+    let policy = || std::process::Command::new("chrt").args(["--pid", &node.guard().to_string()]).output().unwrap();
+    eventually("the guard has it", || String::from_utf8_lossy(&policy().stdout).contains("SCHED_FIFO") == is_permitted);
+}
+
 #[tokio::test(flavor = "current_thread")]
 async fn only_an_order_with_a_valid_lease_thaws() {
     let Some((node, mut host, pid)) = writer().await else { return };
