@@ -42,7 +42,8 @@ async fn shares_of_a_group_use_one_server() {
         let directories = fs::read_dir(node.file("file-servers")).unwrap().flatten();
         directories.map(|directory| fs::read_to_string(directory.path().join("smb.conf")).unwrap()).collect::<String>()
     };
-    assert!(configuration().contains("\n[Data]\n") && configuration().contains("interfaces = 127.0.0.1\n"));
+    assert!(configuration().contains("\n[Data]\n\tsmb encrypt = desired\n"), "{}", configuration());
+    assert!(configuration().contains("interfaces = 127.0.0.1\n"));
     host.bring_online(share(&node, 2, "Photos")).await;
     assert!(configuration().contains("\n[Data]\n") && configuration().contains("\n[Photos]\n"));
     assert_eq!(node.number("samba/pid"), server, "no other one was started");

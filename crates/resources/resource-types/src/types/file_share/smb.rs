@@ -20,7 +20,7 @@ use resource_schema::types::file_share::{
 };
 use std::io::ErrorKind;
 use std::net::{IpAddr, TcpListener};
-use std::path::PathBuf;
+use std::path::{Path, PathBuf};
 use std::rc::Rc;
 use std::time::Duration;
 
@@ -101,7 +101,7 @@ impl SmbShare {
         let command =
             ProcessCommand { receive_line: context.log_lines(), ..ProcessCommand::new(program.display(), arguments) };
         let (group, name, section, header) =
-            (context.start.group, self.name.clone(), self.section.clone(), self.global_section()?);
+            (context.start.group, self.name.clone(), self.encrypting_section(context).await?, self.global_section()?);
         let addresses = self.addresses.clone();
         let check = Rc::new(move || check_port(&addresses));
         let server = context
@@ -114,6 +114,16 @@ impl SmbShare {
             self.send_control(context, server.as_ref(), &["reload-config"]).await;
         }
         Ok(server)
+    }
+
+    /// Encrypts for every client that can, unless the share has guests: they have no key, and would be shut out. The
+    /// setting comes first, so that those of the share override it.
+    async fn encrypting_section(&self, context: &Context) -> Result<String, Failure> {
+        let is_customized = !context.start.list(OPTIONS).is_empty() || Path::new(ADMIN_SETTINGS).exists();
+        if is_customized && testparm::admits_guests(context, &(self.global_section()? + &self.section)).await? {
+            return Ok(self.section.clone());
+        }
+        Ok(self.section.replacen("]\n", "]\n\tsmb encrypt = desired\n", 1))
     }
 
     async fn wait_until_up(&self, context: &Context, server: &dyn SharedProgram) -> Result<(), Failure> {
