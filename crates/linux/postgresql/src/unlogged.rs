@@ -1,34 +1,78 @@
-//! Finds unlogged tables with rows by their files. No standby has those rows, and a server that becomes one drops them.
+//! Finds unlogged tables with rows by their files, and keeps those files. No standby has the rows, and a server that
+//! becomes one drops them.
 
-use std::fs;
+use crate::data_directory::{remove, sync_parent};
+use crate::error::{Error, Result, WithPath};
+use crate::replacement::free_bytes;
+use std::collections::BTreeSet;
+use std::fs::{self, File};
 use std::io::{self, ErrorKind};
-use std::path::Path;
+use std::path::{Path, PathBuf};
 
 /// The longest way to a relation's file is `pg_tblspc/OID/VERSION/DATABASE`.
 const DEPTH_MAX: usize = 3;
-
 /// An unlogged relation has an initialization fork, which replaces its main fork in a recovery.
-pub fn has_unlogged_rows(data: &Path) -> io::Result<bool> {
-    Ok(search(&data.join("base"), 1)? || search(&data.join("pg_tblspc"), DEPTH_MAX)?)
-}
+const INIT_FORK: &str = "_init";
 
-fn search(directory: &Path, depth: usize) -> io::Result<bool> {
-    for entry in fs::read_dir(directory)? {
-        let entry = entry?;
-        let (name, size) = (entry.file_name(), |path| fs::metadata(path).map(|file| file.len()));
-        let found = match name.to_str().and_then(|name| name.strip_suffix("_init")) {
-            Some(main) => size(entry.path()).and_then(|empty| Ok(size(directory.join(main))? > empty)),
-            None if depth > 0 => search(&entry.path(), depth - 1),
-            None => Ok(false),
-        };
-        // The server drops files at any time.
-        match found {
-            Err(error) if matches!(error.kind(), ErrorKind::NotFound | ErrorKind::NotADirectory) => {}
+pub fn has_unlogged_rows(data: &Path) -> io::Result<bool> {
+    for file in files(data)? {
+        let Some(main) = file.to_str().and_then(|path| path.strip_suffix(INIT_FORK)) else { continue };
+        match fs::metadata(&file).and_then(|empty| Ok(fs::metadata(main)?.len() > empty.len())) {
+            Err(error) if is_dropped(&error) => {}
             Ok(false) => {}
             found => return found,
         }
     }
     Ok(false)
+}
+
+/// Replaces `copy` by the files of the unlogged relations, under the paths that they have in `data`.
+pub(crate) fn keep(data: &Path, copy: &Path) -> Result<()> {
+    let building = copy.with_extension("new");
+    remove(&building)?;
+    for file in files(data).with_path(data)? {
+        let target = building.join(file.strip_prefix(data).expect("it was found there"));
+        let directory = target.parent().expect("it is below the copy");
+        fs::create_dir_all(directory).with_path(directory)?;
+        // A recovery deletes the file, and never writes to it.
+        if fs::hard_link(&file, &target).is_err() {
+            if free_bytes(directory)? / 2 < fs::metadata(&file).with_path(&file)?.len() {
+                return remove(&building).and(Err(Error::NoRoomForUnlogged(copy.into())));
+            }
+            fs::copy(&file, &target).and_then(|_| File::open(&target)?.sync_all()).with_path(&target)?;
+        }
+        target.ancestors().take_while(|path| *path != building).try_for_each(sync_parent)?;
+    }
+    remove(copy)?;
+    fs::rename(&building, copy).with_path(copy).and_then(|()| sync_parent(copy))
+}
+
+/// Returns all forks and segments of the unlogged relations.
+fn files(data: &Path) -> io::Result<Vec<PathBuf>> {
+    Ok([search(&data.join("base"), 1)?, search(&data.join("pg_tblspc"), DEPTH_MAX)?].concat())
+}
+
+fn search(directory: &Path, depth: usize) -> io::Result<Vec<PathBuf>> {
+    let names = fs::read_dir(directory)?.map(|entry| Ok(entry?.file_name().to_string_lossy().into_owned()));
+    let names: Vec<String> = names.collect::<io::Result<_>>()?;
+    let unlogged = BTreeSet::from_iter(names.iter().filter_map(|name| name.strip_suffix(INIT_FORK)));
+    let mut found = Vec::new();
+    for name in &names {
+        if name.split(['.', '_']).next().is_some_and(|relation| unlogged.contains(relation)) {
+            found.push(directory.join(name));
+        } else if depth > 0 {
+            match search(&directory.join(name), depth - 1) {
+                Err(error) if is_dropped(&error) => {}
+                below => found.extend(below?),
+            }
+        }
+    }
+    Ok(found)
+}
+
+/// The server drops files at any time.
+fn is_dropped(error: &io::Error) -> bool {
+    matches!(error.kind(), ErrorKind::NotFound | ErrorKind::NotADirectory)
 }
 
 #[cfg(test)]

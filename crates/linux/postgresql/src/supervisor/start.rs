@@ -1,14 +1,14 @@
 //! Starts the server, and decides what follows when it exits.
 
 use super::decisions::{Data, Start, choose_start, is_in_maintenance, may_be_configuration_error};
-use super::{BUSY, IDLE, Supervisor, Topic};
+use super::{BUSY, IDLE, Supervisor, Topic, blocking};
 use crate::config_files::RoleSettings;
 use crate::data_directory::{read_if_present, remove, write_durably};
-use crate::error::{Error, Result};
+use crate::error::{Error, Result, WithPath};
 use crate::mounts::check_mounted;
 use crate::programs::Programs;
 use crate::server::{Mode, Server};
-use crate::{own_files, server_log};
+use crate::{own_files, server_log, unlogged};
 use replication::request::Assignment;
 use replication::streaming::{Action, Status};
 use rustix::process::Signal;
@@ -46,12 +46,31 @@ impl Supervisor {
             write_durably(&self.restore_marker(), &self.data.id()?.to_string())?;
             self.archiving.backlog.note_archiving(None)?;
         }
+        if mode == Mode::Standby {
+            self.keep_unlogged_tables().await?;
+        }
         self.install_settings(assignment).await?;
         self.launch(mode).await?;
         if let (Some(wal), Action::Lead(leadership)) = (adopted, &assignment.instruction.action) {
             self.begin_term(assignment, leadership, &wal)?;
         }
         Ok(BUSY)
+    }
+
+    /// A failback or the shutdown of a node cannot ask for a consent. After a crash, the rows are worthless.
+    async fn keep_unlogged_tables(&self) -> Result<()> {
+        let (data, copy) = (self.data.path.clone(), self.config.local_directory().join("unlogged"));
+        let was_primary = self.rebuild.pending_rewind.is_none() && !data.join("standby.signal").exists();
+        if self.config.may_empty_unlogged_tables || !was_primary {
+            return Ok(());
+        }
+        let searched = data.clone();
+        let has_rows = blocking(move || unlogged::has_unlogged_rows(&searched).with_path(&searched)).await?;
+        if has_rows && self.programs.control(&self.data).await?.is_shut_down {
+            eprintln!("the files of the unlogged tables, which this start empties, are kept in {}", copy.display());
+            blocking(move || unlogged::keep(&data, &copy)).await?;
+        }
+        Ok(())
     }
 
     async fn examine_data(&mut self, assignment: &Assignment) -> Result<Data> {

@@ -21,6 +21,26 @@ fn switchover_that_empties_unlogged_tables_needs_a_consent() {
 
 #[test]
 #[ignore = "slow: ./check full ignored"]
+fn failback_keeps_a_copy_of_unlogged_tables() {
+    let Some(it) = Fixture::with_database(3, "") else { return };
+    it.sh("n1", "sql 'create unlogged table t (id int primary key)'; sql 'insert into t values (7)'");
+    it.sh("n1", "quorate group owners DB n2 n1; quorate group set DB AutoFailbackType=1");
+    it.sh("n1", "quorate node pause n2; quorate node resume n2 --failback policy; quorate wait group:DB --on n2");
+    it.healthy();
+    assert_eq!(it.sh("n1", "sql 'select count(*) from t'"), "0");
+    // The steps of the manual.
+    let (bin, scratch) = (it.bin_directory(), format!("{DATA}.scratch"));
+    let steps = format!(
+        "{bin}/pg_basebackup --checkpoint=fast --no-sync -D {scratch}; cd {scratch}; rm -f standby.signal
+         {bin}/postgres --single -D . postgres </dev/null >/dev/null; cp -r {DATA}.quorate/unlogged/. .
+         echo table t | {bin}/postgres --single -D . postgres"
+    );
+    it.sh("n1", &format!("install -d -m 700 -o postgres {scratch}"));
+    assert!(it.sh("n1", &format!("cd /; runuser -u postgres -- sh -ec '{steps}'")).contains("id = \"7\""));
+}
+
+#[test]
+#[ignore = "slow: ./check full ignored"]
 fn adoption_keeps_the_file_of_rules_and_widens_none() {
     let Some(it) = Fixture::start(3) else { return };
     it.sh("n1", &format!("runuser -u postgres -- {}/initdb --no-sync {DATA}", it.bin_directory()));
