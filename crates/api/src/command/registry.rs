@@ -1,9 +1,10 @@
 //! Commands on the keys and values of the cluster database.
 
-use super::{Effect, Suggestion};
+use super::{Command, Effect, PropertyChange, PropertyScope, ResourceCommand, ResourceTypeCommand, Suggestion};
 use crate::keys::{self, PathKind};
 use bytes::Bytes;
 use model::Value;
+use model::hive::join;
 
 #[derive(Clone, PartialEq, Debug)]
 pub enum RegistryCommand {
@@ -74,6 +75,36 @@ impl RegistryCommand {
         (if self.is_configuration() { Effect::Configuration } else { Effect::Administration }, Suggestion::Key(path))
     }
 
+    /// Returns the commands that would make the same changes to the private properties of resources and their types.
+    pub fn as_property_commands(&self) -> Vec<Command> {
+        let change =
+            |name: &String, value: Option<&Value>| PropertyChange { name: name.clone(), value: value.cloned() };
+        match self {
+            RegistryCommand::SetValue { path, name, value } => {
+                Vec::from_iter(property_command(path, || vec![change(name, Some(value))]))
+            }
+            RegistryCommand::DeleteValue { path, name, .. } => {
+                Vec::from_iter(property_command(path, || vec![change(name, None)]))
+            }
+            RegistryCommand::Batch { root, steps } => {
+                let of_step = |step: &BatchStep| match step {
+                    BatchStep::SetValue { name, value } => Some(change(name, Some(value))),
+                    BatchStep::DeleteValue { name } => Some(change(name, None)),
+                    _ => None,
+                };
+                let of_key = |steps: &[BatchStep]| {
+                    let changes = || steps.iter().filter_map(of_step).collect();
+                    match &steps[0] {
+                        BatchStep::CreateKey { path } => property_command(&join(root, path), changes),
+                        _ => property_command(root, changes),
+                    }
+                };
+                steps.chunk_by(|_, next| !matches!(next, BatchStep::CreateKey { .. })).filter_map(of_key).collect()
+            }
+            _ => Vec::new(),
+        }
+    }
+
     /// Returns whether the command may change properties. Application data does not count as configuration.
     fn is_configuration(&self) -> bool {
         match self {
@@ -95,6 +126,20 @@ impl RegistryCommand {
             | RegistryCommand::DeleteKey { .. }
             | RegistryCommand::SetSecurity { .. } => false,
         }
+    }
+}
+
+fn property_command(path: &str, changes: impl FnOnce() -> Vec<PropertyChange>) -> Option<Command> {
+    let scope = PropertyScope::Private;
+    match keys::classify_path(path) {
+        PathKind::Parameters { class: keys::RESOURCES, key } => {
+            Some(Command::Resource(ResourceCommand::SetProperties { resource: key.into(), scope, changes: changes() }))
+        }
+        PathKind::Parameters { class: keys::RESOURCE_TYPES, key } => {
+            let command = ResourceTypeCommand::SetProperties { type_name: key.into(), scope, changes: changes() };
+            Some(Command::ResourceType(command))
+        }
+        _ => None,
     }
 }
 

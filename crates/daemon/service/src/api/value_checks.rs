@@ -23,6 +23,7 @@ fn has_values(command: &Command) -> bool {
         Command::Resource(ResourceCommand::SetProperties { scope, .. })
         | Command::ResourceType(ResourceTypeCommand::SetProperties { scope, .. }) => *scope == PropertyScope::Private,
         Command::Registry(RegistryCommand::DeleteKey { path, .. }) => RecordKind::of(path) == Some(RecordKind::Secret),
+        Command::Registry(write) => !write.as_property_commands().is_empty(),
         Command::Transaction(transaction) => transaction.steps.iter().any(has_values),
         _ => false,
     }
@@ -81,6 +82,9 @@ fn check_step(state: &State, created: &Created<'_>, step: &Command) -> Result<()
         }
         Command::Registry(RegistryCommand::DeleteKey { path, .. }) if state.hive().key(path).is_some() => {
             return check_unused(state, path);
+        }
+        Command::Registry(write) => {
+            return write.as_property_commands().iter().try_for_each(|command| check_step(state, created, command));
         }
         _ => return Ok(()),
     };

@@ -80,6 +80,19 @@ fn write_to_the_registry_needs_a_restart() {
 }
 
 #[test]
+fn write_to_the_registry_is_checked_like_a_property() {
+    let dir = tempfile::tempdir().unwrap();
+    let services = bootstrap(dir.path(), 1);
+    let sh = Shell(&services);
+    sh.ok("quorate task create T --schedule '0 0 29 2 *' --command true");
+    let key = format!("'Resources\\{}\\Parameters'", sh.json("quorate resource show T")["id"].as_str().unwrap());
+    sh.fails(&format!("quorate db set {key} Schedule ''"), "cannot be empty");
+    sh.fails(&format!("quorate db set {key} Schedule often"), "Schedule");
+    sh.prints("quorate task show T", "0 0 29 2 *");
+    sh.prints(&format!("quorate db set {key} Schedule '1 0 29 2 *'; quorate task show T"), "1 0 29 2 *");
+}
+
+#[test]
 fn skipped_webhook_is_no_success() {
     let dir = tempfile::tempdir().unwrap();
     let services = bootstrap(dir.path(), 1);

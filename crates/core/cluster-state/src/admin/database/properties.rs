@@ -44,10 +44,7 @@ impl Apply<'_> {
             return Ok(Reply::Done);
         }
         self.state.check_rules(&mut draft)?;
-        let reply = self.state.reply_for_change(&object, scope, &changed);
-        if let (Reply::Stored, Object::Resource(resource)) = (&reply, &object) {
-            self.state.config.with_copies(*resource).into_iter().for_each(|id| self.require_restart(id));
-        }
+        let reply = self.note_change(&object, scope, &changed);
         self.commit_and_record(draft);
         Ok(reply)
     }
@@ -55,16 +52,23 @@ impl Apply<'_> {
     /// Commits what was written through the registry. A program may keep its own values beside the known properties.
     pub(super) fn commit_registry_writes(&mut self, draft: Draft) {
         for ((object, scope), changes) in draft.changed_properties() {
-            let Object::Resource(id) = object else { continue };
             let is_known = |name: &str| self.state.property_row(object, *scope, name).is_some();
             let changed = changes.iter().filter(|it| it.before != it.value && is_known(&it.name));
             let names = Vec::from_iter(changed.map(|it| it.name.clone()));
-            let is_stored = || self.state.reply_for_change(object, *scope, &names) == Reply::Stored;
-            if self.state.has_live_changes() && !names.is_empty() && is_stored() {
-                self.state.config.with_copies(*id).into_iter().for_each(|id| self.require_restart(id));
+            if self.state.has_live_changes() && !names.is_empty() {
+                self.note_change(object, *scope, &names);
             }
         }
         self.commit_and_record(draft);
+    }
+
+    /// Marks the resources that get the change only with their next start.
+    fn note_change(&mut self, object: &Object, scope: PropertyScope, changed: &[String]) -> Reply {
+        let reply = self.state.reply_for_change(object, scope, changed);
+        if let (Reply::Stored, Object::Resource(resource)) = (&reply, object) {
+            self.state.config.with_copies(*resource).into_iter().for_each(|id| self.require_restart(id));
+        }
+        reply
     }
 }
 
