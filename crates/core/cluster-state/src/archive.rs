@@ -15,9 +15,14 @@ const KEPT_MS: u64 = 90 * 24 * 3_600_000;
 const REFUSED_MAX: usize = 4;
 
 impl State {
-    /// Returns the archived events with a sequence number above `sequence`. All precede [`State::events_after`].
-    pub fn archived_events_after(&self, sequence: u64) -> impl Iterator<Item = &Event> {
-        self.archive.iter().skip_while(move |event| event.sequence <= sequence)
+    /// Returns the archived events. All precede [`State::events_after`].
+    pub fn archived_events(&self) -> impl Iterator<Item = &Event> {
+        self.archive.iter()
+    }
+
+    /// Returns the archive and then the log.
+    pub fn retained_events(&self) -> impl DoubleEndedIterator<Item = &Event> {
+        self.archive.iter().chain(&self.events)
     }
 
     /// Takes an event that has left the log.

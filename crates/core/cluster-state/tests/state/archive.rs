@@ -30,11 +30,11 @@ fn loss_of_a_node_outlasts_routine_events_and_repeated_warnings() {
         if round % 500 == 0 {
             for_readers = state.for_readers(Some(model::hive::Earlier { original: &earlier, filtered: &for_readers }));
             earlier = state.clone();
-            let numbers = |state: &State| Vec::from_iter(state.archived_events_after(0).map(|event| event.sequence));
+            let numbers = |state: &State| Vec::from_iter(state.archived_events().map(|event| event.sequence));
             assert_eq!(numbers(&for_readers), numbers(&state));
         }
     }
-    assert!(state.archived_events_after(0).any(|event| *event == loss));
-    assert!((ARCHIVE_MAX / 2..=ARCHIVE_MAX).contains(&state.archived_events_after(0).count()));
+    assert!(state.archived_events().any(|event| *event == loss));
+    assert!((ARCHIVE_MAX / 2..=ARCHIVE_MAX).contains(&state.archived_events().count()));
     assert_eq!(State::from_image(state.to_image()).unwrap(), state);
 }

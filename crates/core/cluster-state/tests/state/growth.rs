@@ -115,7 +115,7 @@ impl Cluster {
     /// Returns the size of a snapshot, as the length of its debug output. The archive of events fills too slowly for
     /// this test, and has its own.
     fn size(&self) -> usize {
-        let archive = Vec::from_iter(self.state.archived_events_after(0));
+        let archive = Vec::from_iter(self.state.archived_events());
         format!("{:?}", self.state.to_image()).len() - format!("{archive:?}").len()
     }
 }

@@ -232,16 +232,12 @@ pub fn value_view(name: &str, value: &model::Value) -> wire::ValueView {
 fn events(state: &State, request: wire::EventsQuery) -> Result<wire::EventViews, Refusal> {
     let limit = if request.limit == 0 { EVENTS_DEFAULT_LIMIT } else { request.limit as usize };
     let subject = request.subject.as_ref().map(|filter| subject_id(state, filter)).transpose()?;
-    let all = state.events_after(request.after_sequence, usize::MAX);
-    let mut chosen: Vec<_> = state
-        .archived_events_after(request.after_sequence)
-        .chain(&all)
-        .filter(|event| {
-            subject.as_ref().is_none_or(|(kind, id)| event.subject.kind == *kind && event.subject.id == *id)
-        })
-        .collect();
-    let newest = chosen.split_off(chosen.len().saturating_sub(limit));
-    Ok(wire::EventViews { events: newest.into_iter().map(|event| views::event(state, event)).collect() })
+    let is_about = |event: &&cluster_state::outcome::Event| {
+        subject.as_ref().is_none_or(|(kind, id)| event.subject.kind == *kind && event.subject.id == *id)
+    };
+    let newer = state.retained_events().rev().take_while(|event| event.sequence > request.after_sequence);
+    let newest = Vec::from_iter(newer.filter(is_about).take(limit));
+    Ok(wire::EventViews { events: newest.into_iter().rev().map(|event| views::event(state, event)).collect() })
 }
 
 fn subject_id(state: &State, filter: &wire::SubjectFilter) -> Result<(ObjectKind, String), Refusal> {
