@@ -380,7 +380,8 @@ fn hand_made_value(row: &model::property::Property, choice: usize) -> Option<Val
 fn change_by_hand(hive: &Hive, [kind, object, row, choice]: [usize; 4]) -> Command {
     use api::command::{ClusterCommand, RegistryCommand, ResourceCommand};
     use model::{ObjectKind, property};
-    let (group, resource) = (["DB", "Web"][object % 2].into(), ["disk", "base", "page", "a"][object % 4].to_owned());
+    let (group, resource) =
+        (["DB", "Web"][object % 2].to_owned(), ["disk", "base", "page", "a"][object % 4].to_owned());
     let node = format!("n{}", choice % 3 + 1);
     let change = |rows: &[property::Property]| {
         let row = &rows[row % rows.len()];
@@ -388,7 +389,7 @@ fn change_by_hand(hive: &Hive, [kind, object, row, choice]: [usize; 4]) -> Comma
     };
     let (common, private) = (PropertyScope::Common, PropertyScope::Private);
     let set = |resource, scope, changes| Command::Resource(ResourceCommand::SetProperties { resource, scope, changes });
-    match kind % 10 {
+    match kind % 11 {
         0 => set(resource, common, change(property::table(ObjectKind::Resource))),
         1 => set(resource, private, change(resource_schema::types::generic_application::TYPE.private)),
         2 => set(
@@ -411,10 +412,13 @@ fn change_by_hand(hive: &Hive, [kind, object, row, choice]: [usize; 4]) -> Comma
         7 => Command::Group(GroupCommand::SetPreferredOwners { group, nodes: vec![node; row % 2] }),
         8 => {
             let mut resources = hive.key("Resources").unwrap().subkeys();
-            let id = resources.find(|key| key.value("Name") == Some(&Value::Sz(resource.clone()))).unwrap().name();
+            let id =
+                resources.find(|key| api::stored::text(key, "Name").eq_ignore_ascii_case(&resource)).unwrap().name();
             let path = format!("Resources\\{id}\\{}\\/etc/{row}", api::keys::FILE_CHECKPOINTS);
             Command::Registry(RegistryCommand::CreateKey { path })
         }
+        9 if choice % 2 == 0 => Command::Group(GroupCommand::Rename { name: group.to_lowercase(), group }),
+        9 => Command::Resource(ResourceCommand::Rename { name: resource.to_uppercase(), resource }),
         _ => Command::Resource(ResourceCommand::SetDependencies {
             resource,
             expression: ["", "[b]", "[disk]"][choice % 3].into(),
@@ -447,6 +451,16 @@ proptest! {
             prop_assert_eq!(without_states(&cluster.export()), without_states(&file));
         }
     }
+}
+
+#[test]
+fn option_of_another_kind_of_alert_is_refused() {
+    let mut cluster = Cluster::new();
+    let file = |alert: &str| format!("apiVersion: quorate/v1\nalerts: {{ops: {{{alert}}}}}");
+    for useless in ["mail: root, user: ada", "command: 'true', textOnly: yes"] {
+        assert!(cluster.apply(&file(useless), false).unwrap_err().contains("applies only to"), "{useless}");
+    }
+    cluster.must_apply(&file("command: 'true', user: ada, textOnly: no"), false);
 }
 
 #[test]

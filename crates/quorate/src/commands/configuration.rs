@@ -365,7 +365,7 @@ async fn finish(
     let mut outdated = BTreeSet::from_iter(view.to_restart.drain(..).chain(plan.live.outdated()));
     // A planned change has no entry in the history to name them.
     if session.global.plan {
-        let is_in_file = |group: &client::GroupView| plan.positions.contains_key(&format!("Groups\\{}", group.id));
+        let is_in_file = |group: &client::GroupView| plan.live.groups.contains(&group.id);
         outdated.extend(session.client.groups().await?.into_iter().filter(is_in_file).flat_map(|it| it.to_restart));
     }
     let (to_restart, left): (Vec<_>, Vec<_>) = outdated.into_iter().partition(|_| restarts && !session.global.dry_run);
@@ -425,9 +425,7 @@ async fn confirm_takeovers(
     let mut taken = Vec::new();
     for (id, _) in moved_resources(plan).filter(|_| matches!(source, Source::File { .. })) {
         let resource = session.client.resource(id).await?;
-        if resource.state() != model::ResourceState::Offline
-            && !plan.positions.contains_key(&format!("Groups\\{}", resource.group_id))
-        {
+        if resource.state() != model::ResourceState::Offline && !plan.live.groups.contains(&resource.group_id) {
             taken.push(format!("{} from {}", resource.name, resource.group));
         }
     }

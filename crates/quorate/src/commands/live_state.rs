@@ -12,6 +12,8 @@ use std::collections::{BTreeMap, BTreeSet};
 
 #[derive(Default)]
 pub(super) struct LiveState {
+    /// The IDs of the file's groups.
+    pub(super) groups: BTreeSet<String>,
     /// The groups to bring online (`true`) or offline, by name.
     pub(super) requests: BTreeMap<String, bool>,
     /// The groups that the file wants online, and that are meant to be online already.
@@ -22,10 +24,10 @@ pub(super) struct LiveState {
 
 impl LiveState {
     pub(super) async fn read(session: &Session<'_>, desired: &DesiredConfig) -> Result<LiveState, Failure> {
-        let ids = Vec::from_iter(desired.positions.keys().filter_map(|path| path.strip_prefix("Groups\\")));
-        let mut groups = probation::current_views(session, ids.iter().copied()).await?;
-        let mut live = LiveState { requests: desired.group_states.clone(), ..LiveState::default() };
-        for group in ids.into_iter().filter_map(|id| groups.remove(id)) {
+        let (requests, groups) = (desired.group_states.clone(), desired.group_ids());
+        let mut live = LiveState { groups, requests, ..LiveState::default() };
+        let mut views = probation::current_views(session, live.groups.iter().map(String::as_str)).await?;
+        for group in live.groups.iter().filter_map(|id| views.remove(id)) {
             if live.requests.get(&group.name) != Some(&false) {
                 live.outdated.extend(group.to_restart.iter().map(|name| (name.clone(), group.name.clone())));
             }

@@ -39,6 +39,14 @@ pub struct DesiredConfig {
     pub warnings: Vec<String>,
 }
 
+impl DesiredConfig {
+    /// Returns the ids of the groups that the file has.
+    pub fn group_ids(&self) -> BTreeSet<String> {
+        let objects = self.positions.keys().map(|path| stored::class_and_key(path));
+        objects.filter(|(class, _)| *class == keys::GROUPS).map(|(_, id)| id.to_owned()).collect()
+    }
+}
+
 impl From<Hive> for DesiredConfig {
     fn from(hive: Hive) -> DesiredConfig {
         let (positions, unpruned, group_states, online_groups, warnings) = Default::default();
@@ -206,6 +214,10 @@ impl Builder<'_> {
             if let Some(first) = self.positions.insert(path.clone(), key.position) {
                 let message = format!("{:?} already appears in line {}", shorten(&key.text), first.line);
                 return Err(ConfigFileError::new(key.position, message));
+            }
+            // Names ignore case, so only a file that describes everything decides how they are spelled.
+            if self.prune && kind.class != keys::AFFINITY_RULES && self.names.name(kind.class, &id) != key.text {
+                self.set(&path, keys::NAME, Some(Value::Sz(key.text.clone())), key.position)?;
             }
             items.push(FileObject { id, path, name: &key.text, position: key.position, fields });
         }

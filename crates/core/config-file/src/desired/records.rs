@@ -6,7 +6,7 @@ use crate::error::{ConfigFileError, Position};
 use crate::file_format::{self, ALERT, ALERT_VALUES, Field, FieldType, Fields};
 use crate::stored;
 use crate::yaml_parser::{Key, Node};
-use api::alert::{self, ALERTS, Alert};
+use api::alert::{self, ALERTS, Alert, Way};
 use api::keys::{FILE_CHECKPOINTS, REGISTRY_CHECKPOINTS};
 use model::fold::equals;
 use model::hive::join;
@@ -103,7 +103,17 @@ impl Builder<'_> {
         {
             return Err(invalid("it can have only one of a command, a webhook and email addresses".into()));
         }
-        Alert::read(name, |value| self.hive.value(&path, value).cloned()).map(drop).map_err(invalid)
+        let is_switched_on = |name: &str| {
+            let value = self.hive.value(&path, name).filter(|value| Some(*value) != self.current.value(&path, name));
+            value.is_some_and(|value| ![Value::Dword(0), Value::Sz(String::new())].contains(value))
+        };
+        let way = Alert::read(name, |value| self.hive.value(&path, value).cloned()).map_err(invalid)?.way;
+        if is_switched_on(alert::USER) && !matches!(way, Way::Command { .. })
+            || is_switched_on(alert::TEXT_ONLY) && !matches!(way, Way::Webhook { .. })
+        {
+            return Err(invalid("user applies only to a command, and textOnly only to a webhook".into()));
+        }
+        Ok(())
     }
 
     fn alert_value(&self, field: &Field, node: &Node) -> Result<Value, ConfigFileError> {
