@@ -30,13 +30,16 @@ fn last_index(services: &Services, id: u32) -> Option<u64> {
 
 /// Freezes the followers and starts a write that reaches the leader's log. Returns the leader, its pid, the followers'
 /// pids and the command. On a busy machine the leader may step down first, which takes another attempt.
-fn propose_without_quorum(services: &mut Services, name: &str, timeout: &str) -> (u32, u32, Vec<u32>, Child) {
+fn propose_without_quorum(
+    services: &mut Services,
+    write: impl Fn(&Services, u32) -> Command,
+) -> (u32, u32, Vec<u32>, Child) {
     wait_until("the write is proposed", DEADLINE, || {
         let (leader, others) = leader_and_others(services);
         let leader_pid = services.node(leader).pid();
         let before = last_index(services, leader)?;
         others.iter().for_each(|pid| kill(*pid, Signal::STOP));
-        let mut pending = set(services, leader, name, timeout).spawn().expect("the binary runs");
+        let mut pending = write(services, leader).spawn().expect("the binary runs");
         let is_proposed = wait_until("the leader appends an entry or steps down", DEADLINE, || {
             let status = services.try_json(leader, &["status"])?;
             let has_appended = status["last_index"].as_u64()? > before;
@@ -61,7 +64,8 @@ fn error(output: &Output) -> Json {
 fn write_outcome_is_unknown_when_leader_loses_quorum() {
     let dir = tempfile::tempdir().unwrap();
     let mut services = bootstrap_with_short_lease(dir.path(), 3);
-    let (leader, leader_pid, others, pending) = propose_without_quorum(&mut services, "Open", "6s");
+    let (leader, leader_pid, others, pending) =
+        propose_without_quorum(&mut services, |services, id| set(services, id, "Open", "6s"));
     // The entry is in the leader's log. The others may or may not accept it when they resume.
     let output = pending.wait_with_output().expect("it ends");
     assert_eq!(output.status.code(), Some(EXIT_OUTCOME_UNKNOWN), "{}", stderr(&output));
@@ -83,10 +87,29 @@ fn write_outcome_is_unknown_when_leader_loses_quorum() {
 }
 
 #[test]
+fn apply_that_times_out_does_not_say_that_nothing_was_changed() {
+    let dir = tempfile::tempdir().unwrap();
+    let mut services = bootstrap_with_short_lease(dir.path(), 3);
+    let file = dir.path().join("file");
+    std::fs::write(&file, "{apiVersion: quorate/v1, groups: {G: }}").unwrap();
+    let (_, _, others, pending) = propose_without_quorum(&mut services, |services, id| {
+        let mut apply = quorate();
+        apply.arg("--cluster").arg(services.socket(id)).args(["--local", "--timeout", "6s", "apply"]).arg(&file);
+        apply.stdout(Stdio::null()).stderr(Stdio::piped());
+        apply
+    });
+    let output = pending.wait_with_output().expect("it ends");
+    others.iter().for_each(|pid| kill(*pid, Signal::CONT));
+    assert_eq!(output.status.code(), Some(EXIT_OUTCOME_UNKNOWN), "{}", stderr(&output));
+    assert!(!stderr(&output).to_lowercase().contains("nothing was changed"), "{}", stderr(&output));
+}
+
+#[test]
 fn write_waits_for_frozen_leader_and_succeeds() {
     let dir = tempfile::tempdir().unwrap();
     let mut services = bootstrap_with_short_lease(dir.path(), 3);
-    let (leader, leader_pid, others, pending) = propose_without_quorum(&mut services, "Waited", "30s");
+    let (leader, leader_pid, others, pending) =
+        propose_without_quorum(&mut services, |services, id| set(services, id, "Waited", "30s"));
     kill(leader_pid, Signal::STOP);
     others.iter().for_each(|pid| kill(*pid, Signal::CONT));
     // The others elect a new leader, whether or not they have the entry.

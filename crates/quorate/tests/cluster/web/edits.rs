@@ -1,6 +1,6 @@
 //! Tests that every field of every route that edits an object can be set, changed and reset.
 
-use super::fixture::Https;
+use super::fixture::{Https, response};
 use serde_json::{Value as Json, json};
 use std::collections::BTreeSet;
 
@@ -59,6 +59,7 @@ fn fields_are_set_changed_and_reset() {
         ("schedule", "schedule", same(json!(["1 0 29 2 *", "2 0 29 2 *"]))),
         ("command", "command", same(json!([":", "false"]))),
     ];
+    let mut random = fastrand::Rng::with_seed(1);
     let paths = &https.expect(200, "GET /openapi.json")["paths"];
     for (route, fields) in
         [("/alerts/{alert}", alert_fields()), ("/node-checks/{check}", node_check_fields()), ("/tasks/{task}", task)]
@@ -67,14 +68,37 @@ fn fields_are_set_changed_and_reset() {
         let offered = schema.as_object().unwrap().keys().map(String::as_str).filter(|name| *name != "properties");
         assert_eq!(BTreeSet::from_iter(offered), fields.iter().map(|field| field.0).collect(), "{route}");
         let path = format!("{}it", route.split('{').next().unwrap());
-        for (parameter, member, values) in fields {
-            let patch = |value: &Json| format!("PATCH {path} {}", json!({ parameter: value }));
-            for (value, expected) in &values {
+        for (parameter, member, values) in &fields {
+            let patch = |value: &Json| format!("PATCH {path} {}", json!({ *parameter: value }));
+            for (value, expected) in values {
                 https.expect(200, &patch(value));
                 assert_eq!(&https.expect(200, &format!("GET {path}"))[member], expected, "{}", patch(value));
             }
             if !values.last().unwrap().0.is_null() {
                 https.expect(400, &patch(&Json::Null));
+            }
+        }
+        edit_at_random(&https, &path, &fields, &mut random);
+    }
+}
+
+/// An edit is made and leaves the other fields alone, or is refused and changes nothing.
+fn edit_at_random(https: &Https, path: &str, fields: &[Field], random: &mut fastrand::Rng) {
+    // These depend on the kind of the alert or the probe.
+    let dependent = ["way", "mail", "command", "user", "text_only", "signed"];
+    let read = || https.expect(200, &format!("GET {path}"));
+    let mut shown = read();
+    for _ in 0..10 * fields.len() {
+        let (parameter, member, values) = random.choice(fields).unwrap();
+        let (value, expected) = random.choice(values).unwrap();
+        let request = format!("PATCH {path} {}", json!({ *parameter: value }));
+        let is_made = response(&mut https.curl(1, &https.admin, &request)).0 == 200;
+        let before = std::mem::replace(&mut shown, read());
+        for (_, other, _) in fields {
+            match is_made {
+                true if other == member => assert_eq!(&shown[member], expected, "{request}"),
+                true if dependent.contains(other) => {}
+                _ => assert_eq!(shown[other], before[other], "{other} after {request}"),
             }
         }
     }
@@ -92,20 +116,46 @@ fn property_of_a_task_is_reset() {
     assert_eq!(properties(), before);
 }
 
+/// Returns a value of the property's type near its default. The cluster may still refuse it.
+fn any_value(property: &Json, random: &mut fastrand::Rng) -> Json {
+    let word = String::from_iter((0..4).map(|_| random.lowercase()));
+    match property["syntax"].as_str().unwrap() {
+        "SZ" | "EXPAND_SZ" => json!(word),
+        "MULTI_SZ" => json!([format!("{word}=1")]),
+        _ => json!(property["default"].as_u64().unwrap_or(0) ^ random.u64(0..2)),
+    }
+}
+
 #[test]
-fn properties_are_set_changed_and_reset() {
+fn every_property_is_changed_or_refused_and_can_be_reset() {
     let Some(https) = Https::start(1) else { return };
     https.expect(200, r#"POST /groups {"name": "G"}"#);
     https.expect(200, r#"POST /resources {"name": "R", "group": "G", "type": "Generic Application"}"#);
-    for object in ["/cluster", "/nodes/n1", "/groups/G", "/resources/R"] {
-        for value in [json!("a"), json!("b"), Json::Null] {
-            https.expect(
-                200,
-                &format!("PATCH {object}/properties {}", json!({ "properties": { "Description": value } })),
-            );
-            let properties = https.expect(200, &format!("GET {object}/properties"));
-            let stored = properties.as_array().unwrap().iter().find(|it| it["name"] == "Description").unwrap();
-            assert_eq!(stored["value"].as_str().unwrap_or_default(), value.as_str().unwrap_or_default(), "{object}");
+    https.expect(200, r#"POST /affinity-rules {"rule": "A", "type": "same-node"}"#);
+    let mut random = fastrand::Rng::with_seed(1);
+    let common = ["/cluster", "/nodes/n1", "/groups/G", "/affinity-rules/A", "/resources/R"].map(|it| (it, false));
+    for (object, private) in common.into_iter().chain([("/resources/R", true)]) {
+        let read = || https.expect(200, &format!("GET {object}/properties?private={private}"));
+        let (mut shown, mut changes) = (read(), 0);
+        let mut rows = Vec::from_iter(shown.as_array().unwrap().iter().cloned().enumerate());
+        rows.retain(|(_, row)| row["read_only"] == false && row["is_default"] == true);
+        random.shuffle(&mut rows);
+        for (nth, row) in &rows {
+            for value in [any_value(row, &mut random), any_value(row, &mut random), Json::Null] {
+                let body = json!({ "private": private, "properties": { row["name"].as_str().unwrap(): value } });
+                let request = format!("PATCH {object}/properties {body}");
+                let (status, answer) = response(&mut https.curl(1, &https.admin, &request));
+                let before = std::mem::replace(&mut shown, read())[nth]["value"].clone();
+                let expected = match status {
+                    200 if value.is_null() => row["value"].clone(),
+                    200 => value,
+                    400..500 if !value.is_null() || before == row["value"] => before.clone(),
+                    _ => panic!("{request}: {answer}"),
+                };
+                assert_eq!(shown[nth]["value"], expected, "{request}: {answer}");
+                changes += usize::from(before != expected);
+            }
         }
+        assert!(changes >= rows.len() / 2, "{object}: {changes} changes of {} properties", rows.len());
     }
 }
