@@ -16,7 +16,7 @@ use crate::{LogStore, SnapshotStore, snapshot_file};
 
 /// Segments of 4 MiB: large enough to avoid many small files, and small enough that space is freed soon after a
 /// snapshot.
-const SIZES: Sizes = Sizes { segment_bytes: 4 << 20, trailing_entries: 1_000 };
+const SIZES: Sizes = Sizes { segment_bytes: 4 << 20, trailing_entries: 1_000, trailing_segments: 2 };
 
 /// A second mark outside the log's directory (`second_mark`). It is stored next to the settings, so that settings
 /// without their log are detected.

@@ -40,6 +40,8 @@ pub(crate) struct Sizes {
     pub(crate) segment_bytes: u64,
     /// Number of entries retained before this node's own snapshot, for followers that are slightly behind.
     pub(crate) trailing_entries: u64,
+    /// Limits the room that those take if they are large.
+    pub(crate) trailing_segments: usize,
 }
 
 pub(crate) struct Segment {
@@ -100,6 +102,7 @@ impl<D: Directory> Journal<D> {
 
     fn append_all(&mut self, batches: &[Persist]) -> Result<(), StorageError> {
         self.buffer.clear();
+        self.buffer.shrink_to(self.sizes.segment_bytes as usize);
         let replaced = batches.iter().any(|batch| batch.snapshot.is_some());
         let bytes: usize = batches.iter().flat_map(|batch| &batch.entries).map(|entry| entry.data.len() + 32).sum();
         let full = self.position + bytes as u64 + 256 * (batches.len() as u64 + 1) > self.sizes.segment_bytes;
@@ -203,7 +206,9 @@ impl<D: Directory> Journal<D> {
         let Some(snapshot) = self.base.snapshot else { return Ok(()) };
         let covered = snapshot.index.saturating_sub(self.sizes.trailing_entries);
         let mut names = BTreeSet::new();
-        while self.segments.len() > 1 && self.segments[0].last_index <= covered {
+        let trailing = self.segments.iter().take_while(|segment| segment.last_index <= snapshot.index).count();
+        let excess = trailing.saturating_sub(self.sizes.trailing_segments);
+        while self.segments.len() > 1 && (names.len() < excess || self.segments[0].last_index <= covered) {
             names.extend(self.segments.pop_front().map(|segment| segment_name(segment.first)));
         }
         if !names.is_empty() {

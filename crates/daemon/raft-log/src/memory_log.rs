@@ -15,7 +15,7 @@ use crate::simulated::SimulatedDirectory;
 use crate::{LogStore, SnapshotStore, recovery, snapshot_file};
 
 /// Small sizes, so that even a short run creates and removes many segments.
-const SIZES: Sizes = Sizes { segment_bytes: 16 << 10, trailing_entries: 50 };
+const SIZES: Sizes = Sizes { segment_bytes: 16 << 10, trailing_entries: 50, trailing_segments: 2 };
 
 /// Name of the second mark in the simulated settings directory.
 const MARK: &str = "node.mark";

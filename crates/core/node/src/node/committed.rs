@@ -10,6 +10,9 @@ use crate::snapshots::decode::decode_state;
 use consensus::io::{LogEntry, Snapshot};
 use model::{BootTime, ResourceId};
 
+/// Limits the memory for the entries that are retained behind a snapshot.
+const TRAILING_BYTES: u64 = 16 << 20;
+
 impl Node {
     pub(super) fn apply(
         &mut self,
@@ -94,6 +97,9 @@ impl Node {
 
     pub(super) fn finish_snapshot(&mut self, snapshot: Snapshot) {
         let upto = self.snapshots.finish(snapshot.index, snapshot.data.len() as u64);
+        let later_bytes = self.consensus.entries_bytes_since(snapshot.index);
+        let is_affordable = |index: &u64| self.consensus.entries_bytes_since(*index) <= later_bytes + TRAILING_BYTES;
+        let upto = (upto..snapshot.index).find(is_affordable).unwrap_or(snapshot.index);
         self.consensus.offer_snapshot(snapshot);
         self.consensus.compact(upto);
     }

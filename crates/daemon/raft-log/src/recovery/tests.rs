@@ -13,7 +13,7 @@ use crate::journal::{Journal, Sizes};
 use crate::simulated::SimulatedDirectory;
 use crate::{LogStore, snapshot_file};
 
-const SIZES: Sizes = Sizes { segment_bytes: 4096, trailing_entries: 5 };
+const SIZES: Sizes = Sizes { segment_bytes: 4096, trailing_entries: 5, trailing_segments: 2 };
 
 fn identity() -> Identity {
     Identity { cluster: Guid([7; 16]), voter: VoterId { node: NodeId(1), storage: 1 } }
