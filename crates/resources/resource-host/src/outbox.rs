@@ -1,7 +1,7 @@
 //! Queue of messages for the service. Reports are never dropped; log lines are, if the service does not read them in
 //! time.
 
-use crate::wire::encode_frame;
+use crate::wire::{check_length, encode_frame};
 use bytes::Bytes;
 use host_proto::host::{FromHost, Log, Stream, from_host};
 use std::cell::{Cell, RefCell};
@@ -23,7 +23,12 @@ pub(crate) struct Outbox {
 
 impl Outbox {
     pub(crate) fn send(&self, message: from_host::Message) {
-        self.messages.borrow_mut().push_back(encode_frame(&FromHost { message: Some(message) }));
+        let message = FromHost { message: Some(message) };
+        // Only the answer of a library can be that long. Its caller times out.
+        if let Err(error) = check_length(&message) {
+            return self.log_host(&format!("an answer was dropped: {error}"));
+        }
+        self.messages.borrow_mut().push_back(encode_frame(&message));
         self.filled.notify_one();
     }
 

@@ -19,8 +19,15 @@ pub enum WireError {
     Io(io::Error),
 }
 
-/// Encodes a message with its length prefix. Panics if it is longer than [`MESSAGE_BYTES_MAX`], which no sender
-/// produces.
+/// Checks a message whose size depends on a user's data.
+pub fn check_length(message: &impl Message) -> Result<(), WireError> {
+    match message.encoded_len() {
+        ..=MESSAGE_BYTES_MAX => Ok(()),
+        length => Err(WireError::TooLong(length)),
+    }
+}
+
+/// Encodes a message with its length prefix. Panics if it fails [`check_length`].
 pub fn encode_frame(message: &impl Message) -> Bytes {
     let length = message.encoded_len();
     assert!(length <= MESSAGE_BYTES_MAX, "a message of {length} bytes was to be sent");
@@ -32,6 +39,7 @@ pub fn encode_frame(message: &impl Message) -> Bytes {
 
 /// Writes one message.
 pub async fn write_message(to: &mut (impl AsyncWrite + Unpin), message: &impl Message) -> io::Result<()> {
+    check_length(message).map_err(io::Error::other)?;
     to.write_all(&encode_frame(message)).await
 }
 

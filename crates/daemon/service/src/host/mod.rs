@@ -20,7 +20,7 @@ use model::{BootTime, Guid, Incarnation, NodeId, ResourceId};
 use node::{FreezeCommand, HostCommand};
 use reader::{ReaderContext, read_host};
 use resource_host::launch::{Launched, LeaseSender, launch};
-use resource_host::wire::{FrameReader, encode_frame};
+use resource_host::wire::{FrameReader, MESSAGE_BYTES_MAX, check_length, encode_frame};
 use resource_log::ResourceLogs;
 use resource_schema::Start;
 use rustix::process::{Pid, WaitOptions, waitpid};
@@ -315,7 +315,7 @@ impl Host {
     pub fn send(&self, command: HostCommand, state: &State) {
         let all_nodes_are_members = || !state.is_any_node_down();
         self.send_message(match command {
-            HostCommand::Start(spec) => ToHost::Start(start_to_wire(&spec)),
+            HostCommand::Start(spec) => ToHost::Start(fail_if_too_large(start_to_wire(&spec))),
             HostCommand::Stop { resource, attempt } => ToHost::Stop(wire::Stop {
                 resource: id_to_wire(resource),
                 attempt: attempt.0,
@@ -396,9 +396,13 @@ impl Host {
     }
 
     fn send_message(&self, message: ToHost) {
+        let message = wire::ToHost { message: Some(message) };
+        if let Err(error) = check_length(&message) {
+            return tracing::error!("the properties of a resource cannot be sent to the resource host: {error}");
+        }
         if let Some(frames) = &self.frames {
             // If the host has just died, its replacement is sent everything again.
-            drop(frames.send(Outgoing::Frame(encode_frame(&wire::ToHost { message: Some(message) }))));
+            drop(frames.send(Outgoing::Frame(encode_frame(&message))));
         }
     }
 
@@ -416,6 +420,20 @@ impl Host {
             socket: settings.socket.display().to_string(),
         }
     }
+}
+
+/// Earlier releases had no budget for properties, and a secret can grow after it was named. The host fails a start that
+/// has an error before it runs anything.
+fn fail_if_too_large(start: wire::Start) -> wire::Start {
+    /// For what the host adds when it passes the properties on to a library.
+    const SPARE_BYTES: usize = 16 << 10;
+    if prost::Message::encoded_len(&start) + SPARE_BYTES <= MESSAGE_BYTES_MAX {
+        return start;
+    }
+    let limit = MESSAGE_BYTES_MAX >> 20;
+    let secret_error = format!("its properties, secrets and checkpoints have more than {limit} MiB together");
+    let (properties, checkpoints, secrets) = Default::default();
+    wire::Start { properties, checkpoints, secrets, secret_error, ..start }
 }
 
 fn heartbeat_addresses(peers: &Peers) -> Vec<String> {
