@@ -29,6 +29,7 @@ pub mod command;
 pub mod error;
 pub mod history;
 pub mod joining;
+pub mod key_pages;
 pub mod states;
 mod views;
 pub mod watchdog;

@@ -31,10 +31,7 @@ pub struct Key {
 impl Client {
     /// Reads a key of the cluster database.
     pub async fn key(&self, path: &str) -> Result<Key, Refusal> {
-        match self.query(Query::Key(KeyQuery { path: path.into() })).await? {
-            Wire::Key(key) => read_key(key),
-            _ => Err(unexpected()),
-        }
+        self.query_keys(Query::Key(KeyQuery { path: path.into() })).await?.pop().ok_or_else(unexpected)
     }
 
     /// Returns a consistent snapshot of a key and its subkeys, `depth` levels deep. Each key precedes its subkeys,
@@ -44,14 +41,19 @@ impl Client {
     }
 
     pub(crate) async fn query_key_tree(&self, query: KeyTreeQuery) -> Result<Vec<Key>, Refusal> {
-        let mut keys = Vec::new();
-        for chunk in self.query_in_pieces(Query::KeyTree(query)).await? {
-            let Wire::KeyTree(chunk) = chunk else { return Err(unexpected()) };
-            for key in chunk.keys {
-                keys.push(read_key(key)?);
+        self.query_keys(Query::KeyTree(query)).await
+    }
+
+    async fn query_keys(&self, query: Query) -> Result<Vec<Key>, Refusal> {
+        let mut pages = Vec::new();
+        for chunk in self.query_in_pieces(query).await? {
+            match chunk {
+                Wire::Key(page) => pages.push(page),
+                Wire::KeyTree(chunk) => pages.extend(chunk.keys),
+                _ => return Err(unexpected()),
             }
         }
-        Ok(keys)
+        proto::key_pages::join_pages(pages).into_iter().map(read_key).collect()
     }
 
     /// Returns a value. Fails with ERROR_FILE_NOT_FOUND if it does not exist.

@@ -5,6 +5,7 @@ use crate::runtime::published_state::PublishedState;
 use model::Refusal;
 use prost::Message;
 use proto::client as wire;
+use std::collections::VecDeque;
 use std::sync::Arc;
 use std::time::Duration;
 use tokio::sync::mpsc;
@@ -37,23 +38,25 @@ impl From<Found> for ChunkedList {
 }
 
 impl ChunkedList {
-    /// `to_view` builds the view of one object from the queried state; `wrap` turns a chunk of views into a result.
-    pub fn new<I: Send + 'static, V: Message + 'static>(
+    /// `to_views` builds the views of one object from the queried state; `wrap` turns a chunk of views into a result.
+    pub fn new<I: Send + 'static, V: Message + 'static, P: IntoIterator<Item = V>>(
         objects: Vec<I>,
-        mut to_view: impl FnMut(&PublishedState, I) -> Option<V> + Send + 'static,
+        mut to_views: impl FnMut(&PublishedState, I) -> P + Send + 'static,
         wrap: impl Fn(Vec<V>) -> Found + Send + 'static,
     ) -> ChunkedList {
-        let mut remaining = objects.into_iter();
+        let (mut remaining, mut built) = (objects.into_iter(), VecDeque::new());
         ChunkedList(Box::new(move |published, bytes| {
             let (mut views, mut length) = (Vec::new(), 0);
             while length < bytes {
-                let Some(next) = remaining.next() else { break };
-                if let Some(view) = to_view(published, next) {
-                    length += view.encoded_len();
+                if let Some(view) = built.pop_front() {
+                    length += V::encoded_len(&view);
                     views.push(view);
+                } else {
+                    let Some(next) = remaining.next() else { break };
+                    built.extend(to_views(published, next));
                 }
             }
-            (wrap(views), remaining.len() > 0)
+            (wrap(views), remaining.len() + built.len() > 0)
         }))
     }
 

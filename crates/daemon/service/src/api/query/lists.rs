@@ -10,6 +10,7 @@ use model::hive::{Key, join};
 use model::{GroupId, ResourceId, fold};
 use proto::client as wire;
 use proto::history::change_to_wire;
+use proto::key_pages::{into_pages, join_pages};
 use wire::query_reply::Result as Found;
 
 pub fn nodes(nodes: Vec<wire::NodeView>) -> ChunkedList {
@@ -72,17 +73,27 @@ pub fn key_tree(top: &Key, path: String, depth: u32, only: &[String]) -> Chunked
         paths.push(join(&path, subkey.name()));
         add_paths_below(subkey, depth - 1, &mut paths);
     }
-    let to_view = |published: &PublishedState, path: String| {
-        let key = published.state.hive().key(&path)?;
-        Some(wire::KeyView {
-            keys: key.subkeys().map(|subkey| subkey.name().to_owned()).collect(),
-            values: key.values().map(|(name, value)| super::value_view(name, value)).collect(),
-            last_write: rfc3339(key.last_write()),
-            path,
-            ..wire::KeyView::default()
-        })
+    let to_views = |published: &PublishedState, path: String| {
+        published.state.hive().key(&path).map(|key| into_pages(key_view(path, key))).unwrap_or_default()
     };
-    ChunkedList::new(paths, to_view, |keys| Found::KeyTree(wire::KeyViews { keys }))
+    ChunkedList::new(paths, to_views, |keys| Found::KeyTree(wire::KeyViews { keys }))
+}
+
+/// Lists one key, with its security descriptors.
+pub fn key(state: &State, path: &str, key: &Key) -> ChunkedList {
+    let (security, effective_security) = (key.security().cloned(), state.key_security(path));
+    let pages = into_pages(wire::KeyView { security, effective_security, ..key_view(path.into(), key) });
+    ChunkedList::new(pages, |_, page| Some(page), |pages| Found::Key(join_pages(pages).pop().unwrap_or_default()))
+}
+
+fn key_view(path: String, key: &Key) -> wire::KeyView {
+    wire::KeyView {
+        keys: key.subkeys().map(|subkey| subkey.name().to_owned()).collect(),
+        values: key.values().map(|(name, value)| super::value_view(name, value)).collect(),
+        last_write: rfc3339(key.last_write()),
+        path,
+        ..wire::KeyView::default()
+    }
 }
 
 /// Appends the paths below `key`, whose own path must be the last in `paths`.

@@ -9,14 +9,12 @@ pub(crate) mod states;
 use super::agent_parameters::add_parameters;
 use super::views::{self, LocalInfo};
 use super::views::{explanation, network, placement};
-use crate::runtime::display::rfc3339;
 use crate::runtime::published_state::PublishedState;
 use chunks::ChunkedList;
 use cluster_state::State;
 use cluster_state::command::PropertyScope;
 use cluster_state::view::properties::PropertyView;
 use model::ObjectKind;
-use model::hive::Key;
 use model::property::{Access, Property, Syntax, default_value};
 use model::{NodeId, Refusal, Win32Code, shell_word};
 use proto::client as wire;
@@ -63,6 +61,10 @@ pub fn start(published: &PublishedState, query: Option<Query>, local: &LocalInfo
         Query::ResourceTypes(_) => lists::resource_types(state),
         Query::AffinityRules(_) => lists::affinity_rules(state),
         Query::Items(request) => items::list(state, &request)?,
+        Query::Key(request) => {
+            let key = state.hive().key(&request.path).ok_or_else(|| key_not_found(&request.path))?;
+            lists::key(state, &request.path, key)
+        }
         Query::KeyTree(request) => {
             let top = state.hive().key(&request.path).ok_or_else(|| key_not_found(&request.path))?;
             lists::key_tree(top, request.path, request.depth, &request.only)
@@ -111,7 +113,6 @@ fn evaluate_single(published: &PublishedState, query: Query, local: &LocalInfo<'
             network_interfaces(vec![network::interface_view(state, &config.interfaces[&interface])])
         }
         Query::Properties(request) => Found::Properties(properties(published, &request)?),
-        Query::Key(request) => Found::Key(key(state, &request.path)?),
         Query::Value(request) => Found::Value(value(published, &request.path, &request.name)?),
         Query::Events(request) => Found::Events(events(state, request)?),
         Query::CanDepend(request) => {
@@ -136,6 +137,7 @@ fn evaluate_single(published: &PublishedState, query: Query, local: &LocalInfo<'
         | Query::AffinityRules(_)
         | Query::Items(_)
         | Query::Changes(_)
+        | Query::Key(_)
         | Query::KeyTree(_) => return Err(unsupported_query()),
     })
 }
@@ -192,19 +194,6 @@ fn property(view: &PropertyView) -> wire::PropertyView {
 /// Returns the unit of a property. A FILETIME is stored as a number, so its unit tells clients that it is a time.
 fn unit(property: &Property) -> &'static str {
     if property.syntax == Syntax::FileTime { Syntax::FileTime.name() } else { property.unit }
-}
-
-fn key(state: &State, path: &str) -> Result<wire::KeyView, Refusal> {
-    let key: &Key = state.hive().key(path).ok_or_else(|| key_not_found(path))?;
-    let values = key.values().map(|(name, value)| value_view(name, value));
-    Ok(wire::KeyView {
-        path: path.into(),
-        keys: key.subkeys().map(|subkey| subkey.name().to_string()).collect(),
-        values: values.collect(),
-        last_write: rfc3339(key.last_write()),
-        security: key.security().cloned(),
-        effective_security: state.key_security(path),
-    })
 }
 
 /// A listing shows a mask in place of such a value. A program that asks for it would take the mask for the value.
