@@ -25,7 +25,9 @@ fn failback_keeps_a_copy_of_unlogged_tables() {
     let Some(it) = Fixture::with_database(3, "") else { return };
     it.sh("n1", "sql 'create unlogged table t (id int primary key)'; sql 'insert into t values (7)'");
     it.sh("n1", "quorate group owners DB n2 n1; quorate group set DB AutoFailbackType=1");
-    it.sh("n1", "quorate node pause n2; quorate node resume n2 --failback policy; quorate wait group:DB --on n2");
+    it.db.lab.power_off("n2");
+    it.ok(it.db.boot("n2", ""));
+    it.sh("n1", "quorate wait group:DB --on n2");
     it.healthy();
     assert_eq!(it.sh("n1", "sql 'select count(*) from t'"), "0");
     // The steps of the manual.
