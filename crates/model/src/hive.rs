@@ -7,12 +7,14 @@
 mod builder;
 mod diff;
 mod filter;
+mod size;
 #[cfg(test)]
 mod tests;
 
 pub use builder::HiveBuilder;
 pub use diff::{ValueDiff, diff_subkeys, diff_values};
 pub use filter::{Earlier, ValueFilter};
+pub use size::stored_bytes;
 
 use crate::code::Win32Code;
 use crate::fold::{Folded, Probe, fold};
@@ -24,6 +26,7 @@ use crate::time::WallTime;
 use crate::value::Value;
 use bytes::Bytes;
 use imbl::OrdMap;
+use size::Size;
 use std::sync::Arc;
 
 /// Maximum length of a key name, in UTF-16 units as in WSFC.
@@ -48,6 +51,8 @@ pub struct Hive {
 /// One key: its name, values and subkeys.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub struct Key {
+    /// Kept up to date by every change, so that a budget costs no walk.
+    size: Size,
     name: Arc<str>,
     subkeys: OrdMap<Folded, Arc<Key>>,
     values: OrdMap<Folded, Arc<NamedValue>>,
@@ -99,10 +104,7 @@ impl Hive {
         if self.key(path).is_some() {
             return Ok(false);
         }
-        let mut key = Arc::make_mut(&mut self.root);
-        for name in names(path) {
-            key = key.open_or_create(name, now);
-        }
+        Arc::make_mut(&mut self.root).create_below(names(path), now);
         Ok(true)
     }
 
@@ -124,29 +126,23 @@ impl Hive {
             return Err(Refused::new(Win32Code::ERROR_ACCESS_DENIED, message).next(next));
         }
         let (parent, name) = path.rsplit_once('\\').unwrap_or(("", path));
-        let parent = self.existing_key_mut(parent);
-        parent.subkeys.remove(&Probe::new(name));
-        parent.last_write = now;
-        Ok(())
+        self.change_key(parent, now, |parent| parent.remove_subkey(name))
     }
 
     /// Gives a subkey of the existing key `parent` a name that is valid and free.
     pub fn rename_key(&mut self, parent: &str, name: &str, new_name: &str, now: WallTime) {
-        let parent = self.existing_key_mut(parent);
-        if let Some(mut key) = parent.subkeys.remove(&Probe::new(name)) {
-            Arc::make_mut(&mut key).name = Arc::from(new_name);
-            parent.subkeys.insert(fold(new_name), key);
-            parent.last_write = now;
-        }
+        let Some(mut key) = self.key(parent).and_then(|parent| parent.subkey(name)).cloned() else { return };
+        key.name = Arc::from(new_name);
+        drop(self.change_key(parent, now, |parent| {
+            parent.remove_subkey(name);
+            parent.add_subkey(key);
+        }));
     }
 
     /// Like [`Hive::rename_key`], for a value.
     pub fn rename_value(&mut self, path: &str, name: &str, new_name: &str, now: WallTime) {
-        let key = self.existing_key_mut(path);
-        if let Some(entry) = key.values.remove(&Probe::new(name)) {
-            key.set_value(new_name, NamedValue::into_value(entry));
-            key.last_write = now;
-        }
+        let Ok(Some(value)) = self.delete_value(path, name, now) else { return };
+        drop(self.change_key(path, now, |key| key.set_value(new_name, value)));
     }
 
     /// Dry run of [`Hive::set_value`] or, with `None`, of [`Hive::delete_value`]. Returns the value that would be
@@ -165,9 +161,7 @@ impl Hive {
     /// or a name that is too long.
     pub fn set_value(&mut self, path: &str, name: &str, value: Value, now: WallTime) -> Result<Option<Value>, Refused> {
         check_value(name, &value)?;
-        let key = self.key_mut(path).ok_or_else(|| missing_key(path))?;
-        key.last_write = now;
-        Ok(key.set_value(name, value))
+        self.change_key(path, now, |key| key.set_value(name, value))
     }
 
     /// Removes a value and returns it. A missing value is not an error and changes nothing.
@@ -178,19 +172,14 @@ impl Hive {
         if key.value(name).is_none() {
             return Ok(None);
         }
-        let key = self.existing_key_mut(path);
-        key.last_write = now;
-        Ok(key.values.remove(&Probe::new(name)).map(NamedValue::into_value))
+        self.change_key(path, now, |key| key.remove_value(name))
     }
 
     /// Sets the key's own security descriptor. With `None` the key inherits its parent's.
     ///
     /// Fails with ERROR_FILE_NOT_FOUND for a missing key.
     pub fn set_security(&mut self, path: &str, security: Option<Bytes>, now: WallTime) -> Result<(), Refused> {
-        let key = self.key_mut(path).ok_or_else(|| missing_key(path))?;
-        key.security = security;
-        key.last_write = now;
-        Ok(())
+        self.change_key(path, now, |key| key.security = security)
     }
 
     /// Returns the descriptor that applies to a key: its own, or that of the nearest ancestor that has one.
@@ -210,22 +199,19 @@ impl Hive {
         Walk { next: Some((String::new(), &self.root)), stack: Vec::new() }
     }
 
-    fn key_mut(&mut self, path: &str) -> Option<&mut Key> {
-        let mut key = Arc::make_mut(&mut self.root);
-        for name in names(path) {
-            key = Arc::make_mut(key.subkeys.get_mut(&Probe::new(name))?);
-        }
-        Some(key)
-    }
-
-    fn existing_key_mut(&mut self, path: &str) -> &mut Key {
-        self.key_mut(path).expect("the key was found a moment ago")
+    fn change_key<R>(&mut self, path: &str, now: WallTime, change: impl FnOnce(&mut Key) -> R) -> Result<R, Refused> {
+        let stamped = |key: &mut Key| {
+            key.last_write = now;
+            change(key)
+        };
+        Arc::make_mut(&mut self.root).change_below(names(path), stamped).ok_or_else(|| missing_key(path))
     }
 }
 
 impl Key {
     fn new(name: &str, last_write: WallTime, security: Option<Bytes>) -> Key {
-        Key { name: Arc::from(name), subkeys: OrdMap::new(), values: OrdMap::new(), last_write, security }
+        let (size, subkeys, values) = Default::default();
+        Key { size, name: Arc::from(name), subkeys, values, last_write, security }
     }
 
     /// Returns the name in its original case; empty for the root.
@@ -269,26 +255,24 @@ impl Key {
         self.security.as_ref()
     }
 
-    fn open_or_create(&mut self, name: &str, now: WallTime) -> &mut Key {
-        let folded = fold(name);
-        if !self.subkeys.contains_key(&folded) {
+    fn create_below<'a>(&mut self, mut names: impl Iterator<Item = &'a str>, now: WallTime) {
+        let Some(name) = names.next() else { return };
+        if self.subkey(name).is_none() {
             self.last_write = now;
+            self.add_subkey(Key::new(name, now, None));
         }
-        Arc::make_mut(self.subkeys.entry(folded).or_insert_with(|| Arc::new(Key::new(name, now, None))))
+        self.change_subkey(name, |subkey| subkey.create_below(names, now));
     }
 
-    fn set_value(&mut self, name: &str, value: Value) -> Option<Value> {
-        let Some(entry) = self.values.get_mut(&Probe::new(name)) else {
-            let entry = NamedValue { name: Arc::from(name), value };
-            self.values.insert(fold(name), Arc::new(entry));
-            return None;
-        };
-        match Arc::get_mut(entry) {
-            Some(entry) => Some(std::mem::replace(&mut entry.value, value)),
-            None => {
-                let new = NamedValue { name: entry.name.clone(), value };
-                Some(NamedValue::into_value(std::mem::replace(entry, Arc::new(new))))
-            }
+    /// Returns `None` if there is no such key.
+    fn change_below<'a, R>(
+        &mut self,
+        mut names: impl Iterator<Item = &'a str>,
+        change: impl FnOnce(&mut Key) -> R,
+    ) -> Option<R> {
+        match names.next() {
+            None => Some(change(self)),
+            Some(name) => self.change_subkey(name, |subkey| subkey.change_below(names, change))?,
         }
     }
 }

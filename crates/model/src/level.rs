@@ -52,6 +52,8 @@ pub enum Feature {
     EventArchive,
     /// The properties of a task, and consents such as GiveUpData, need no restart; a write to the registry can need one.
     LiveChanges,
+    /// Requests cannot grow an object, a key or the database beyond its budget.
+    Budgets,
 }
 
 /// Name of the validation check for what an upgrade changes.
@@ -80,7 +82,8 @@ impl Version {
             | Feature::Evidence
             | Feature::ServingProviders
             | Feature::EventArchive
-            | Feature::LiveChanges => self.level >= 5,
+            | Feature::LiveChanges
+            | Feature::Budgets => self.level >= 5,
         }
     }
 

@@ -9,6 +9,7 @@
 
 pub mod affinity;
 mod backup_mode;
+pub mod budget;
 pub mod checkpoint;
 pub mod code;
 pub mod dependency;

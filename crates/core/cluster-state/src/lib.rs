@@ -35,6 +35,7 @@ pub mod state;
 pub mod view;
 
 mod admin;
+mod budgets;
 mod dispatch;
 mod hash;
 mod injected_faults;

@@ -1,8 +1,8 @@
 //! Builds a hive from a snapshot or a backup.
 
-use super::{Hive, Key, NamedValue, check_key_name, check_value};
+use super::{Hive, Key, check_key_name, check_value};
 use crate::code::Win32Code;
-use crate::fold::{Probe, fold};
+use crate::fold::Probe;
 use crate::message::{Message, Refused};
 use crate::name::shorten;
 use crate::time::WallTime;
@@ -47,8 +47,7 @@ impl HiveBuilder {
     /// Adds a value to the most recently opened key.
     pub fn value(&mut self, name: &str, value: Value) -> Result<(), Refused> {
         check_value(name, &value).map_err(invalid_data)?;
-        let entry = NamedValue { name: Arc::from(name), value };
-        match self.last().values.insert(fold(name), Arc::new(entry)) {
+        match self.last().set_value(name, value) {
             None => Ok(()),
             Some(_) => Err(out_of_order("value", name)),
         }
@@ -67,7 +66,7 @@ impl HiveBuilder {
         }
         let key = self.open.pop().expect("two keys are open");
         self.path.truncate(self.path.rfind('\\').unwrap_or(0));
-        self.last().subkeys.insert(fold(&key.name), Arc::new(key));
+        self.last().add_subkey(key);
         true
     }
 

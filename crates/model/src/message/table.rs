@@ -775,4 +775,10 @@ message_table! {
     // What serves, and moves that help.
     1080 HasFaultyReplica {} "has a replica whose probes fail";
     1081 ItsStartTookTooLong {} "another start there would take as long";
+    // Budgets.
+    1082 PropertiesAreTooLarge { name limit } "The properties of \"{name}\" can have at most {limit} MiB together, with the secrets that they name";
+    1083 KeyIsTooLarge { key limit } "The values of the key \"{key}\" can have at most {limit} MiB together; spread them over several keys";
+    1084 ObjectIsTooLarge { name limit } "\"{name}\" can have at most {limit} MiB, with all keys below its own";
+    1085 DatabaseIsFull { limit } "The cluster database can have at most {limit} MiB; delete what is no longer needed";
+    1086 DiskLimitsDatabase { node limit } "The disk of {node} has room for a cluster database of only {limit} MiB; make room there, or delete what is no longer needed";
 }

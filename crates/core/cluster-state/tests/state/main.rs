@@ -1,6 +1,7 @@
 //! Tests of the state machine through its public interface: policy cases, random histories and limits.
 
 mod archive;
+mod budgets;
 mod case_error;
 mod cases;
 mod config_commands;

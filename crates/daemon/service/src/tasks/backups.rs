@@ -19,6 +19,8 @@ const POLL_INTERVAL: Duration = Duration::from_secs(10);
 const REFRESH_INTERVAL: Duration = Duration::from_secs(3_600);
 /// The pause after a backup is this many times as long as the backup took, so a large one leaves the disk to the log.
 const PAUSE_FACTOR: u32 = 200;
+/// A backup leaves this much free, and room for the next snapshot.
+const LOG_BYTES: u64 = 16 << 20;
 
 pub fn encode(state: &State) -> Vec<u8> {
     let (cluster, hive) = (&state.config().cluster, state.hive().clone());
@@ -80,6 +82,10 @@ pub async fn keep_before_restore(state_dir: &Path, state: State) -> Result<(), R
 /// Keeps the latest files whose names have the length of this one.
 fn store(directory: &Path, name: &str, backup: &[u8]) -> io::Result<()> {
     fs::DirBuilder::new().recursive(true).mode(0o700).create(directory)?;
+    let disk = rustix::fs::statvfs(directory)?;
+    if disk.f_bavail.saturating_mul(disk.f_frsize) < 2 * backup.len() as u64 + LOG_BYTES {
+        return Err(io::Error::other("the log needs the room that is left on its disk"));
+    }
     let newest = directory.join(name).with_extension(EXTENSION);
     os::file::replace(&newest, backup, 0o600, Durable)?;
     // Files that an administrator has put here have other names.

@@ -4,6 +4,7 @@
 pub mod agent_calls;
 pub(crate) mod autoactivation;
 pub mod backups;
+pub(crate) mod database_room;
 pub(crate) mod descriptions;
 pub(crate) mod lease_outage;
 pub(crate) mod library_notifications;

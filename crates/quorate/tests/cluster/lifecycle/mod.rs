@@ -1,7 +1,8 @@
 //! Tests of the life cycle of nodes and services: joining, eviction, upgrade, shutdown, and integration with the
 //! service manager.
 
-pub(crate) mod cluster_size;
+pub(crate) mod budgets;
+mod cluster_size;
 mod every_kind;
 pub(crate) mod joining;
 pub(crate) mod limits;

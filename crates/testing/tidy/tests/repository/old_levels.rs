@@ -56,7 +56,7 @@ fn few_lines_know_the_version_of_the_resource_host() {
 /// These stand in the rules for one release.
 #[test]
 fn few_conditions_ask_for_the_newest_level() {
-    assert_at_most(23, &matching_lines(sources_of_today(), r"supports\((model::)?Feature::"));
+    assert_at_most(24, &matching_lines(sources_of_today(), r"supports\((model::)?Feature::"));
 }
 
 #[test]

@@ -1,0 +1,151 @@
+//! Tests the budgets of objects, keys and the whole database, with every kind of request that can grow them.
+
+use bytes::Bytes;
+use cluster_state::State;
+use cluster_state::command::{
+    BatchStep, Command, Entry, GroupCommand, MemberCommand, PropertyChange, PropertyScope, RegistryCommand, Transaction,
+};
+use model::budget::{DATABASE_BYTES, KEY_BYTES, MIB, OBJECT_BYTES, PROPERTIES_BYTES, ROOM, ROOM_KEY};
+use model::hive::{Key, stored_bytes};
+use model::{GroupId, Guid, NodeId, Refusal, Requester, Value, WallTime, Win32Code};
+use state_fixture::{apply_ok, entry, joined};
+
+const GROUP: GroupId = GroupId(Guid([5; 16]));
+static DATA: [u8; MIB] = [0; MIB];
+
+fn cluster() -> State {
+    let mut state = joined(3);
+    let create = GroupCommand::Create { id: GROUP, name: "Web".into(), group_type: 9999, owner: NodeId(3) };
+    apply_ok(&mut state, Command::Group(create));
+    state
+}
+
+/// Applies a client's request, and asserts that a refusal leaves the database as it was.
+fn request(state: &mut State, command: Command) -> Result<(), Refusal> {
+    let (index, before) = (state.index() + 1, state.hive().clone());
+    let requester = Requester::from_parts(String::new(), "n1".into());
+    let reply = state.apply(index, &Entry { requester, ..entry(index, command) }).reply.unwrap();
+    assert!(reply.is_ok() || *state.hive() == before);
+    reply.map(drop)
+}
+
+fn data(bytes: usize) -> Value {
+    Value::Binary(Bytes::from_static(&DATA[..bytes]))
+}
+
+fn batch(path: &str, name: &str, value: Value) -> Command {
+    let steps = vec![BatchStep::CreateKey { path: path.into() }, BatchStep::SetValue { name: name.into(), value }];
+    Command::Registry(RegistryCommand::Batch { root: String::new(), steps })
+}
+
+fn set_value(path: &str, name: &str, value: Value) -> Command {
+    Command::Registry(RegistryCommand::SetValue { path: path.into(), name: name.into(), value })
+}
+
+fn set_property(_: &str, name: &str, value: Value) -> Command {
+    let changes = vec![PropertyChange { name: name.into(), value: Some(value) }];
+    Command::Group(GroupCommand::SetProperties { group: "Web".into(), scope: PropertyScope::Private, changes })
+}
+
+fn transaction(path: &str, name: &str, value: Value) -> Command {
+    Command::Transaction(Transaction { steps: vec![set_property(path, name, value)], seen: None })
+}
+
+type Write = fn(&str, &str, Value) -> Command;
+
+/// Writes to the keys in turn until exactly `limit` is used. One more byte is refused, and one less is not.
+fn fill(state: &mut State, write: Write, paths: &[String], used: impl Fn(&State) -> usize, limit: usize) -> Refusal {
+    paths.iter().for_each(|path| request(state, batch(path, "last", data(1))).unwrap());
+    for (number, path) in paths.iter().cycle().enumerate() {
+        if limit - used(state) < MIB {
+            break;
+        }
+        let name = number.to_string();
+        request(state, write(path, &name, data(MIB / 2 - stored_bytes(&name, &data(0))))).unwrap();
+    }
+    let fitting = limit - used(state) + 1;
+    request(state, write(&paths[0], "last", data(fitting))).unwrap();
+    assert_eq!(used(state), limit);
+    let refusal = request(state, write(&paths[0], "last", data(fitting + 1))).unwrap_err();
+    request(state, write(&paths[0], "last", data(fitting - 1))).unwrap();
+    assert!(refusal.message.contains(&format!(" {} MiB", limit / MIB)), "{refusal}");
+    refusal
+}
+
+fn group_key(state: &State) -> &Key {
+    state.hive().key(&format!("Groups\\{GROUP}")).unwrap()
+}
+
+fn many_keys(below: &str, count: usize) -> Vec<String> {
+    Vec::from_iter((0..count).map(|number| format!("{below}\\{number}")))
+}
+
+#[test]
+fn properties_of_an_object_have_a_budget() {
+    let used =
+        |state: &State| group_key(state).value_bytes() + group_key(state).subkey("Parameters").unwrap().value_bytes();
+    for write in [batch, set_value, set_property, transaction] {
+        fill(&mut cluster(), write, &[format!("Groups\\{GROUP}\\Parameters")], used, PROPERTIES_BYTES);
+    }
+}
+
+#[test]
+fn secrets_count_for_the_object_that_names_them() {
+    let mut image = cluster().to_image();
+    for path in many_keys(api::record::SECRETS, 2) {
+        image.hive.create_key(&path, WallTime(1)).unwrap();
+        image.hive.set_value(&path, "Value", data(MIB), WallTime(1)).unwrap();
+    }
+    let mut state = State::from_image(image).unwrap();
+    request(&mut state, set_property("", "Word", "${secret:0} ${secret:0}".into())).unwrap();
+    request(&mut state, set_property("", "Word", "${secret:0} ${secret:1}".into())).unwrap_err();
+}
+
+#[test]
+fn keys_and_objects_have_budgets() {
+    for write in [batch, set_value] {
+        fill(&mut cluster(), write, &["A\\B".into()], |it| it.hive().key("A\\B").unwrap().value_bytes(), KEY_BYTES);
+        let paths = many_keys(&format!("Groups\\{GROUP}"), 2);
+        fill(&mut cluster(), write, &paths, |it| group_key(it).bytes(), OBJECT_BYTES);
+    }
+}
+
+#[test]
+fn full_database_is_administered_fails_over_and_deletes() {
+    for write in [batch, set_value] {
+        let mut state = cluster();
+        let refusal = fill(&mut state, write, &many_keys("Shop", 32), State::database_bytes, DATABASE_BYTES);
+        assert_eq!(refusal.code, Win32Code::ERROR_DISK_FULL);
+        request(&mut state, set_property("", "Note", data(1_000))).unwrap();
+        request(&mut state, Command::Group(GroupCommand::Online { group: "Web".into(), node: None, flags: 0 }))
+            .unwrap();
+        let (node, cause) = (NodeId(3), model::release::ReleaseCause::ServiceDied);
+        let incarnation = state.active_incarnation(node).unwrap();
+        apply_ok(&mut state, MemberCommand::Released { node, incarnation, cause, groups: Vec::new() });
+        assert_ne!(state.group_runtime(GROUP).unwrap().owner, node);
+        request(&mut state, Command::Registry(RegistryCommand::DeleteKey { path: "Shop\\0".into(), tree: true }))
+            .unwrap();
+        request(&mut state, write("Shop\\1", "new", data(MIB))).unwrap();
+    }
+}
+
+#[test]
+fn node_with_little_room_lowers_the_quota() {
+    let mut state = cluster();
+    apply_ok(&mut state, batch(&format!("Nodes\\2\\{ROOM_KEY}"), ROOM, Value::Qword(10 * MIB as u64)));
+    let refusal = fill(&mut state, set_value, &many_keys("Shop", 2), State::database_bytes, 10 * MIB);
+    assert!(refusal.message.contains("The disk of n2"), "{refusal}");
+}
+
+#[test]
+fn data_above_a_budget_is_kept_and_can_shrink() {
+    let mut image = cluster().to_image();
+    image.hive.create_key("Old", WallTime(1)).unwrap();
+    (0..20).for_each(|number| drop(image.hive.set_value("Old", &number.to_string(), data(MIB), WallTime(1)).unwrap()));
+    let mut state = State::from_image(image).unwrap();
+    request(&mut state, set_value("Old", "0", data(MIB))).unwrap();
+    request(&mut state, set_value("Old", "0", data(1))).unwrap();
+    request(&mut state, set_value("Old", "0", data(2))).unwrap_err();
+    request(&mut state, batch("Old\\Below", "0", data(2))).unwrap();
+    assert_eq!(state.hive().key("Old").unwrap().value_count(), 20);
+}
