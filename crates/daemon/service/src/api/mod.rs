@@ -307,7 +307,13 @@ impl ClientApi {
         let (request, command) = decode_execute(request, requester)?;
         Access::new(self.router.clone()).check(principal, command.required_rights())?;
         if value_checks::applies_to(&command) {
-            value_checks::check(&Box::pin(self.router.read()).await?.state, &command)?;
+            // For a large file this takes long, and the runtime's threads also carry the traffic of Raft.
+            let (published, checked) = (Box::pin(self.router.read()).await?, command.clone());
+            let checks = tokio::task::spawn_blocking(move || value_checks::check(&published.state, &checked));
+            checks.await.unwrap_or_else(|error| match error.try_into_panic() {
+                Ok(panic) => std::panic::resume_unwind(panic),
+                Err(_) => Err(router::shutting_down()),
+            })?;
         }
         if let Command::Cluster(ClusterCommand::SetWitness { resource }) = &command {
             Box::pin(try_witness(&self.witnesses, &self.router, self.me(), resource)).await?;

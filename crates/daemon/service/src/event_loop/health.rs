@@ -9,6 +9,8 @@ use node::leader::health::LeaderHealth;
 use node::{Input, Now};
 use std::collections::VecDeque;
 
+const COLLECTION_INTERVAL_MS: u64 = 1_000;
+
 /// Health state of this service. Starts empty.
 #[derive(Default)]
 pub struct HealthState {
@@ -23,6 +25,7 @@ pub struct HealthState {
     pub(crate) lease_ms: u64,
     pub(crate) delay_ms: u64,
     pub(crate) logged: LoggedStatus,
+    next_collection: BootTime,
 }
 
 /// Status that was last written to the service's log.
@@ -73,5 +76,10 @@ impl EventLoop {
         self.check_eviction(now.boot);
         self.peers.set_has_lease(self.heartbeats.contacts().lease_until() > now.boot);
         self.record_identity();
+        if now.boot >= self.loop_state.health.next_collection {
+            self.loop_state.health.next_collection = now.boot.plus_ms(COLLECTION_INTERVAL_MS);
+            // The allocator gives free pages back only when it is called, which an idle service hardly does.
+            mimalloc::collect(false);
+        }
     }
 }

@@ -9,6 +9,7 @@ pub(crate) mod hand_over;
 pub(crate) mod health;
 pub(crate) mod host_exit;
 pub(crate) mod leader_transfer;
+pub(crate) mod long_steps;
 pub(crate) mod membership_status;
 pub(crate) mod network_adapters;
 pub(crate) mod peer_addresses;
@@ -88,6 +89,7 @@ pub struct EventLoop {
     /// Address at which this node listens for its peers.
     pub peer_address: SocketAddr,
     pub tick: Duration,
+    pub long_steps: long_steps::LongSteps,
     pub loop_state: LoopState,
 }
 
@@ -173,6 +175,7 @@ impl EventLoop {
 
     pub(crate) fn step(&mut self, events: Vec<Event>) {
         let now = self.zone.now();
+        self.long_steps.begin_step(now.boot, self.tick);
         // Do this before a tick, which measures how long each node has been silent.
         for response in self.heartbeats.take_responses() {
             self.node.handle(now, Input::Message(response));
@@ -187,6 +190,8 @@ impl EventLoop {
         }
         let effects = self.node.effects(now);
         effects.execute(self);
+        let (term, is_leader) = (self.node.status().term, self.node.is_leader());
+        self.long_steps.end_step(|beat| beat.term == term && beat.is_response != is_leader);
     }
 
     fn link_state(&self, node: NodeId) -> LinkState {

@@ -6,6 +6,7 @@ use crate::api_handle::ClientApi;
 use crate::api_handle::MissingVolumes;
 use crate::api_handle::ValidationCache;
 use crate::event_loop::hand_over::{HandOverAssets, Inherited};
+use crate::event_loop::long_steps::LongSteps;
 use crate::event_loop::{EventLoop, ExitReason, LoopState};
 use crate::heartbeat::Heartbeats;
 use crate::hooks::Hooks;
@@ -189,8 +190,8 @@ fn run_incarnation(
     inherited: Option<Inherited>,
 ) -> Result<ExitReason, Failure> {
     open_files_limit::raise();
-    if !resource_host::realtime::lock_memory() {
-        tracing::info!("memory is not locked: a lease may be lost to swapping");
+    if let Err(error) = sys::lock_code() {
+        tracing::info!(%error, "the program is not locked in memory: under pressure, a lease may be lost");
     }
     let (opened, cleanup) = match inherited {
         None => open(options, settings)?,
@@ -352,6 +353,9 @@ fn start(
     let PrimaryServer { routes, hold } = server::serve(runtime, unix, client, peer, api, service.clone(), &events)?;
     let extra_listeners = ExtraListeners::new(context.settings.peer_listen, service, routes, runtime.handle().clone());
     announce(&context);
+    let tick = Duration::from_millis(timing::INITIAL_TICK_MS);
+    let long_steps = LongSteps::new(tick);
+    runtime.spawn(long_steps.clone().repeat_beats(peers.links.clone()));
     let event_loop = EventLoop {
         node,
         log_writer: LogWriter::start(log, snapshots, events.clone()),
@@ -370,7 +374,8 @@ fn start(
         hand_over_assets,
         zone,
         peer_address: context.settings.peer_listen,
-        tick: Duration::from_millis(timing::INITIAL_TICK_MS),
+        tick,
+        long_steps,
         loop_state: LoopState::default(),
     };
     Ok((event_loop, hooks))

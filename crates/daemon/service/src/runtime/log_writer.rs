@@ -81,5 +81,7 @@ fn save_snapshots(mut store: impl SnapshotStore, tasks: &mpsc::Receiver<Snapshot
             return;
         }
         events.input(Input::SnapshotTaken(snapshot));
+        // This thread has held a second copy of the state, and now sleeps.
+        mimalloc::collect(true);
     }
 }

@@ -196,8 +196,8 @@ impl Machine {
     }
 
     fn check_memory_lock(&self) -> Finding {
-        if resource_host::realtime::lock_memory() {
-            return finding(Passed, &self.name, "memory", "the service is never swapped out", "");
+        if sys::lock_code().is_ok() {
+            return finding(Passed, &self.name, "memory", "the service's code is locked in memory", "");
         }
         let text = "memory cannot be locked: under pressure the service may be swapped out and lose its lease";
         finding(Warning, &self.name, "memory", text, "systemctl show quorate -p LimitMEMLOCK")
