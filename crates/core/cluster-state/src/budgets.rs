@@ -1,6 +1,6 @@
 //! Refuses a request that grows a part of the database beyond its budget ([`model::budget`]).
 //!
-//! Only growth is refused, so what an earlier release has stored above a budget can be read, changed and deleted. What
+//! Only growth is refused, so data that is above a budget already can be read, changed and deleted. What
 //! the cluster decides by itself, such as a failover, is never refused.
 
 use crate::apply::Apply;

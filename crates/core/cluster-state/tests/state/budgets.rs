@@ -92,13 +92,13 @@ fn properties_of_an_object_have_a_budget() {
 #[test]
 fn secrets_count_for_the_object_that_names_them() {
     let mut image = cluster().to_image();
-    for path in many_keys(api::record::SECRETS, 2) {
+    for path in ["a", "b"].map(|name| model::hive::join(api::record::SECRETS, name)) {
         image.hive.create_key(&path, WallTime(1)).unwrap();
         image.hive.set_value(&path, "Value", data(MIB), WallTime(1)).unwrap();
     }
     let mut state = State::from_image(image).unwrap();
-    request(&mut state, set_property("", "Word", "${secret:0} ${secret:0}".into())).unwrap();
-    request(&mut state, set_property("", "Word", "${secret:0} ${secret:1}".into())).unwrap_err();
+    request(&mut state, set_property("", "Word", "${secret:a} ${secret:a}".into())).unwrap();
+    request(&mut state, set_property("", "Word", "${secret:a} ${secret:b}".into())).unwrap_err();
 }
 
 #[test]

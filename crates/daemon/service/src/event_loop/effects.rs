@@ -38,7 +38,7 @@ impl Shell for EventLoop {
         let is_large = self.node.state().config().nodes.len() > VOTERS_MAX;
         let is_idle = |beat: &Beat| is_large && beat.commit == self.node.status().last_index;
         let beat = Beat::from_message(&message);
-        beat.into_iter().for_each(|beat| self.long_steps.record(beat));
+        beat.into_iter().for_each(|beat| self.loop_state.long_steps.record(beat));
         self.loop_state.sent_heartbeat |= beat.is_some_and(|beat| !beat.is_response);
         let beat = beat.filter(|beat| is_idle(beat) && self.peers.links.is_up(beat.to.node));
         if !beat.is_some_and(|beat| self.heartbeats.piggyback(beat)) {

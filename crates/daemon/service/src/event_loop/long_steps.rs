@@ -6,7 +6,7 @@
 use crate::system::clock::boot_time;
 use consensus::Beat;
 use model::{BootTime, VoterId};
-use node::timing::HEARTBEAT_TICKS;
+use node::timing::{HEARTBEAT_TICKS, INITIAL_TICK_MS};
 use std::collections::BTreeMap;
 use std::sync::{Arc, Mutex, MutexGuard};
 use std::time::Duration;
@@ -16,7 +16,7 @@ use transport::Links;
 const STEP_MS_MAX: u64 = 20_000;
 
 #[derive(Clone)]
-pub struct LongSteps(Arc<Mutex<Progress>>);
+pub(super) struct LongSteps(Arc<Mutex<Progress>>);
 
 struct Progress {
     tick: Duration,
@@ -24,11 +24,14 @@ struct Progress {
     last_beats: BTreeMap<VoterId, Beat>,
 }
 
-impl LongSteps {
-    pub fn new(tick: Duration) -> LongSteps {
+impl Default for LongSteps {
+    fn default() -> LongSteps {
+        let tick = Duration::from_millis(INITIAL_TICK_MS);
         LongSteps(Arc::new(Mutex::new(Progress { tick, step_began: None, last_beats: BTreeMap::new() })))
     }
+}
 
+impl LongSteps {
     pub(super) fn begin_step(&self, now: BootTime, tick: Duration) {
         let mut progress = self.lock();
         (progress.step_began, progress.tick) = (Some(now), tick);
@@ -45,7 +48,7 @@ impl LongSteps {
         self.lock().last_beats.insert(beat.to, beat);
     }
 
-    pub async fn repeat_beats(self, links: Arc<Links>) {
+    pub(super) async fn repeat_beats(self, links: Arc<Links>) {
         loop {
             let interval = self.lock().tick * HEARTBEAT_TICKS as u32;
             tokio::time::sleep(interval).await;
@@ -77,7 +80,7 @@ mod tests {
         let (tick, at) = (Duration::from_millis(50), |ms| BootTime(0).plus_ms(ms));
         let (from, to) = (VoterId::from_u64(1), VoterId::from_u64(2));
         let (steps, beat) =
-            (LongSteps::new(tick), Beat { from, to, term: 3, commit: 9, is_response: false, sent: at(0) });
+            (LongSteps::default(), Beat { from, to, term: 3, commit: 9, is_response: false, sent: at(0) });
         steps.record(beat);
         steps.begin_step(at(0), tick);
         assert_eq!([49, 50, STEP_MS_MAX].map(|ms| steps.due(at(ms))), [vec![], vec![beat], vec![]]);

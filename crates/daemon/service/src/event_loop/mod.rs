@@ -9,7 +9,7 @@ pub(crate) mod hand_over;
 pub(crate) mod health;
 pub(crate) mod host_exit;
 pub(crate) mod leader_transfer;
-pub(crate) mod long_steps;
+mod long_steps;
 pub(crate) mod membership_status;
 pub(crate) mod network_adapters;
 pub(crate) mod peer_addresses;
@@ -29,6 +29,7 @@ use crate::system::clock::{self, ZoneOffset};
 use crate::witness::WitnessCaller;
 use hand_over::{HandOverAssets, HandOverState};
 use health::HealthState;
+use long_steps::LongSteps;
 use model::{NodeId, VOTERS_MAX};
 use network_adapters::AdapterReporter;
 use node::timing::HEARTBEAT_TICKS;
@@ -89,7 +90,6 @@ pub struct EventLoop {
     /// Address at which this node listens for its peers.
     pub peer_address: SocketAddr,
     pub tick: Duration,
-    pub long_steps: long_steps::LongSteps,
     pub loop_state: LoopState,
 }
 
@@ -109,6 +109,15 @@ pub struct LoopState {
     pub(crate) adapters: AdapterReporter,
     pub(crate) unreachable: UnreachableTracker,
     pub(crate) hand_over: HandOverState,
+    long_steps: LongSteps,
+}
+
+impl LoopState {
+    pub fn start(links: Arc<transport::Links>, runtime: &tokio::runtime::Handle) -> LoopState {
+        let state = LoopState::default();
+        runtime.spawn(state.long_steps.clone().repeat_beats(links));
+        state
+    }
 }
 
 impl EventLoop {
@@ -175,7 +184,7 @@ impl EventLoop {
 
     pub(crate) fn step(&mut self, events: Vec<Event>) {
         let now = self.zone.now();
-        self.long_steps.begin_step(now.boot, self.tick);
+        self.loop_state.long_steps.begin_step(now.boot, self.tick);
         // Do this before a tick, which measures how long each node has been silent.
         for response in self.heartbeats.take_responses() {
             self.node.handle(now, Input::Message(response));
@@ -191,7 +200,7 @@ impl EventLoop {
         let effects = self.node.effects(now);
         effects.execute(self);
         let (term, is_leader) = (self.node.status().term, self.node.is_leader());
-        self.long_steps.end_step(|beat| beat.term == term && beat.is_response != is_leader);
+        self.loop_state.long_steps.end_step(|beat| beat.term == term && beat.is_response != is_leader);
     }
 
     fn link_state(&self, node: NodeId) -> LinkState {

@@ -6,7 +6,6 @@ use crate::api_handle::ClientApi;
 use crate::api_handle::MissingVolumes;
 use crate::api_handle::ValidationCache;
 use crate::event_loop::hand_over::{HandOverAssets, Inherited};
-use crate::event_loop::long_steps::LongSteps;
 use crate::event_loop::{EventLoop, ExitReason, LoopState};
 use crate::heartbeat::Heartbeats;
 use crate::hooks::Hooks;
@@ -353,9 +352,6 @@ fn start(
     let PrimaryServer { routes, hold } = server::serve(runtime, unix, client, peer, api, service.clone(), &events)?;
     let extra_listeners = ExtraListeners::new(context.settings.peer_listen, service, routes, runtime.handle().clone());
     announce(&context);
-    let tick = Duration::from_millis(timing::INITIAL_TICK_MS);
-    let long_steps = LongSteps::new(tick);
-    runtime.spawn(long_steps.clone().repeat_beats(peers.links.clone()));
     let event_loop = EventLoop {
         node,
         log_writer: LogWriter::start(log, snapshots, events.clone()),
@@ -368,15 +364,14 @@ fn start(
         host,
         publisher,
         notifications,
+        loop_state: LoopState::start(router.links.clone(), runtime.handle()),
         witness: WitnessCaller::new(context.me.node, witnesses, router, &context.settings.state_dir)?,
         restore_marker: Some(context.restore_marker),
         events,
         hand_over_assets,
         zone,
         peer_address: context.settings.peer_listen,
-        tick,
-        long_steps,
-        loop_state: LoopState::default(),
+        tick: Duration::from_millis(timing::INITIAL_TICK_MS),
     };
     Ok((event_loop, hooks))
 }

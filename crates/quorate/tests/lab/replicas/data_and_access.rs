@@ -33,7 +33,7 @@ fn failback_keeps_a_copy_of_unlogged_tables() {
     // The steps of the manual.
     let (bin, scratch) = (it.bin_directory(), format!("{DATA}.scratch"));
     let steps = format!(
-        "{bin}/pg_basebackup --checkpoint=fast --no-sync -D {scratch}; cd {scratch}; rm -f standby.signal
+        "{bin}/pg_basebackup -h {DATA}.quorate --checkpoint=fast --no-sync -D {scratch}; cd {scratch}; rm -f standby.signal
          {bin}/postgres --single -D . postgres </dev/null >/dev/null; cp -r {DATA}.quorate/unlogged/. .
          echo table t | {bin}/postgres --single -D . postgres"
     );
