@@ -58,8 +58,8 @@ fn validate_names_a_resource_that_cannot_start_again() {
     let sh = Shell(&services);
     sh.ok("app Shop 'sleep 1000'");
     sh.prints_no("quorate validate || true", "Shop-app");
-    let key = format!("Resources\\{}\\Parameters", sh.json("quorate resource show Shop-app")["id"].as_str().unwrap());
-    services.text(1, &["db", "set", &key, "Greeting", "${secret:none}"]);
+    sh.ok("echo hello | quorate secret set word; quorate resource set Shop-app 'Environment=A=${secret:word}'");
+    sh.ok("quorate db delete ClusterSecrets --tree");
     sh.prints("quorate validate || true", "resource Shop-app cannot start");
 }
 
