@@ -58,6 +58,9 @@ pub struct Context {
     pub is_switching_over: bool,
     /// The other replicas connect to this one by IPv6.
     pub is_ipv6: bool,
+    /// An administrator has accepted the loss of their rows.
+    #[serde(skip_serializing_if = "crate::is_default")]
+    pub may_empty_unlogged_tables: bool,
     /// With `None`, the cluster's functional level has no place for what the probes find.
     #[serde(skip_serializing_if = "crate::is_default")]
     pub probing: Option<Probing>,

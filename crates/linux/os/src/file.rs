@@ -15,6 +15,12 @@ pub enum Durability {
     Durable,
 }
 
+/// Returns the room that an ordinary user has in the file system of this path.
+pub fn free_bytes(path: &Path) -> io::Result<u64> {
+    let space = rustix::fs::statvfs(path)?;
+    Ok(space.f_bavail.saturating_mul(space.f_frsize))
+}
+
 /// Creates or replaces a file, so that no reader sees half of it. It has `mode`, less the umask, from its creation on.
 ///
 /// The file must have one writer at a time. The temporary file is `NAME.new`, so that crashes leave at most one.

@@ -25,7 +25,6 @@ pub struct Config {
     pub response_timeout: Duration,
     /// Also listen on the socket that `psql` uses by default.
     pub has_default_socket: bool,
-    pub may_empty_unlogged_tables: bool,
 }
 
 impl Config {

@@ -29,7 +29,7 @@ pub enum Error {
         "it needs a new base backup, but has no room for that beside its old data; make room, or run `quorate replica rebuild`"
     )]
     NoRoom,
-    #[error("{} has no room for a copy of its unlogged tables; make room, or set EmptyUnloggedTables=1", .0.display())]
+    #[error("{} has no room for a copy of the unlogged tables; delete older copies there, or set EmptyUnloggedTables=1", .0.display())]
     NoRoomForUnlogged(PathBuf),
     #[error("archive_command is empty, and a standby cannot use archive_library")]
     NoArchiveCommand,

@@ -130,8 +130,7 @@ impl Replacement {
 }
 
 pub(crate) fn free_bytes(directory: &Path) -> Result<u64> {
-    let disk = rustix::fs::statvfs(directory).map_err(std::io::Error::from).with_path(directory)?;
-    Ok(disk.f_bavail.saturating_mul(disk.f_frsize))
+    os::file::free_bytes(directory).with_path(directory)
 }
 
 /// Counts what can be read: the result is an estimate, and a full disk is noticed later.

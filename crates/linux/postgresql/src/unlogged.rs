@@ -26,25 +26,33 @@ pub fn has_unlogged_rows(data: &Path) -> io::Result<bool> {
     Ok(false)
 }
 
-/// Replaces `copy` by the files of the unlogged relations, under the paths that they have in `data`.
+/// Puts the files of the unlogged relations into `copy`, under the paths that they have in `data`. Nothing deletes the
+/// copies beside it, so they must not take the room of the server.
 pub(crate) fn keep(data: &Path, copy: &Path) -> Result<()> {
-    let building = copy.with_extension("new");
+    if copy.try_exists().with_path(copy)? {
+        return Ok(());
+    }
+    let (building, copies) = (copy.with_extension("new"), copy.parent().expect("it is in a directory"));
     remove(&building)?;
+    let is_first = fs::read_dir(copies).map_or(true, |mut others| others.next().is_none());
+    let mut bytes = 0;
     for file in files(data).with_path(data)? {
         let target = building.join(file.strip_prefix(data).expect("it was found there"));
         let directory = target.parent().expect("it is below the copy");
         fs::create_dir_all(directory).with_path(directory)?;
+        bytes += fs::metadata(&file).with_path(&file)?.len();
         // A recovery deletes the file, and never writes to it.
-        if fs::hard_link(&file, &target).is_err() {
-            if free_bytes(directory)? / 2 < fs::metadata(&file).with_path(&file)?.len() {
-                return remove(&building).and(Err(Error::NoRoomForUnlogged(copy.into())));
-            }
+        let is_linked = fs::hard_link(&file, &target).is_ok();
+        if !(is_linked && is_first) && free_bytes(directory)? / 2 < bytes {
+            return remove(&building).and(Err(Error::NoRoomForUnlogged(copies.into())));
+        }
+        if !is_linked {
             fs::copy(&file, &target).and_then(|_| File::open(&target)?.sync_all()).with_path(&target)?;
         }
         target.ancestors().take_while(|path| *path != building).try_for_each(sync_parent)?;
     }
-    remove(copy)?;
-    fs::rename(&building, copy).with_path(copy).and_then(|()| sync_parent(copy))
+    fs::rename(&building, copy).with_path(copy)?;
+    [copy, copies].into_iter().try_for_each(sync_parent)
 }
 
 /// Returns all forks and segments of the unlogged relations.
@@ -78,6 +86,21 @@ fn is_dropped(error: &io::Error) -> bool {
 #[cfg(test)]
 mod tests {
     use super::*;
+
+    #[test]
+    fn no_copy_replaces_another() {
+        let dir = tempfile::tempdir().unwrap();
+        let (data, copies) = (dir.path().join("data"), dir.path().join("unlogged"));
+        ["base/5", "pg_tblspc"].iter().for_each(|it| fs::create_dir_all(data.join(it)).unwrap());
+        fs::write(data.join("base/5/2_init"), "").unwrap();
+        for (copy, rows) in [("A", "first"), ("B", "second"), ("B", "")] {
+            fs::write(data.join("base/5/2"), rows).unwrap();
+            keep(&data, &copies.join(copy)).unwrap();
+            fs::remove_file(data.join("base/5/2")).unwrap();
+        }
+        let rows = |copy: &str| fs::read_to_string(copies.join(copy).join("base/5/2")).unwrap();
+        assert_eq!([rows("A"), rows("B")], ["first", "second"]);
+    }
 
     #[test]
     fn only_a_main_fork_beyond_its_initial_size_counts() {

@@ -161,7 +161,6 @@ fn read_config() -> Result<Config, Failure> {
         user: optional(schema::USER).unwrap_or_else(|| "postgres".into()),
         replication_password: property(schema::REPLICATION_PASSWORD),
         superuser_password: property(schema::SUPERUSER_PASSWORD),
-        may_empty_unlogged_tables: property(schema::EMPTY_UNLOGGED_TABLES) == "1",
         response_timeout: Duration::from_millis(property(schema::RESPONSE_TIMEOUT).parse()?),
     })
 }

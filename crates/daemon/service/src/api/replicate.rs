@@ -7,7 +7,7 @@ use model::hive::join;
 use model::{Attempt, GroupId, NodeId, Refusal, ResourceId, ResourceState, Win32Code};
 use replication::request::{AgentNode, AgentView, Assignment, Context, Operation, Peer, Probing, Request};
 use replication::{Change, Record, streaming};
-use resource_schema::types::postgresql::{CLIENT_AUTHENTICATION, REPLAY_LAG_MAX, SETTINGS};
+use resource_schema::types::postgresql::{CLIENT_AUTHENTICATION, EMPTY_UNLOGGED_TABLES, REPLAY_LAG_MAX, SETTINGS};
 use serde_json::{Value as Json, json};
 use std::net::IpAddr;
 use std::time::Duration;
@@ -78,9 +78,11 @@ async fn watch(
     let (mut latest, deadline) = (api.router.latest.clone(), Instant::now() + WATCH_TIMEOUT);
     loop {
         let current = assignment(&latest.get().state, copy, attempt)?;
-        // A supervisor that does not know the probes would otherwise never wait.
-        let probing = current.context.probing.clone().filter(|_| known.is_some_and(|it| it.context.probing.is_some()));
-        let compared = Assignment { context: Context { probing, ..current.context.clone() }, ..current.clone() };
+        // A supervisor that does not know these fields would otherwise never wait.
+        let mut compared = current.clone();
+        if known.is_some_and(|it| it.context.probing.is_none()) {
+            (compared.context.probing, compared.context.may_empty_unlogged_tables) = (None, false);
+        }
         if known != Some(&compared) || Instant::now() >= deadline {
             return Ok(current);
         }
@@ -110,6 +112,7 @@ fn assignment(state: &State, copy: ResourceId, attempt: u64) -> Result<Assignmen
             upstream_port: upstream.and_then(|upstream| record.replicas.get(&upstream)?.report.details.port),
             is_switching_over: state.is_switching_over(original),
             is_ipv6: state.config().nodes.get(&node).is_some_and(|node| node.address.starts_with('[')),
+            may_empty_unlogged_tables: state.needs_evidence() && start.dword(EMPTY_UNLOGGED_TABLES, 0) == 1,
             probing: state.needs_evidence().then(|| probing(state, original, record, node)),
         },
         upstream_hosts: upstream.map(|upstream| hosts(state, node, NodeId(upstream))).unwrap_or_default(),

@@ -47,7 +47,7 @@ impl Supervisor {
             self.archiving.backlog.note_archiving(None)?;
         }
         if mode == Mode::Standby {
-            self.keep_unlogged_tables().await?;
+            self.keep_unlogged_tables(assignment).await?;
         }
         self.install_settings(assignment).await?;
         self.launch(mode).await?;
@@ -58,19 +58,24 @@ impl Supervisor {
     }
 
     /// A failback or the shutdown of a node cannot ask for a consent. After a crash, the rows are worthless.
-    async fn keep_unlogged_tables(&self) -> Result<()> {
-        let (data, copy) = (self.data.path.clone(), self.config.local_directory().join("unlogged"));
+    async fn keep_unlogged_tables(&self, assignment: &Assignment) -> Result<()> {
+        let data = self.data.path.clone();
         let was_primary = self.rebuild.pending_rewind.is_none() && !data.join("standby.signal").exists();
-        if self.config.may_empty_unlogged_tables || !was_primary {
+        if assignment.context.may_empty_unlogged_tables || !was_primary {
             return Ok(());
         }
         let searched = data.clone();
-        let has_rows = blocking(move || unlogged::has_unlogged_rows(&searched).with_path(&searched)).await?;
-        if has_rows && self.programs.control(&self.data).await?.is_shut_down {
-            eprintln!("the files of the unlogged tables, which this start empties, are kept in {}", copy.display());
-            blocking(move || unlogged::keep(&data, &copy)).await?;
+        if !blocking(move || unlogged::has_unlogged_rows(&searched).with_path(&searched)).await? {
+            return Ok(());
         }
-        Ok(())
+        let control = self.programs.control(&self.data).await?;
+        if !control.is_shut_down {
+            return Ok(());
+        }
+        // Named after the shutdown, so that a repeated start finds its copy, and no other does.
+        let copy = self.config.local_directory().join("unlogged").join(format!("{:016X}", control.checkpoint_lsn));
+        eprintln!("the files of the unlogged tables, which this start empties, are kept in {}", copy.display());
+        blocking(move || unlogged::keep(&data, &copy)).await
     }
 
     async fn examine_data(&mut self, assignment: &Assignment) -> Result<Data> {

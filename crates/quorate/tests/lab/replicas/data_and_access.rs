@@ -34,7 +34,7 @@ fn failback_keeps_a_copy_of_unlogged_tables() {
     let (bin, scratch) = (it.bin_directory(), format!("{DATA}.scratch"));
     let steps = format!(
         "{bin}/pg_basebackup -h {DATA}.quorate --checkpoint=fast --no-sync -D {scratch}; cd {scratch}; rm -f standby.signal
-         {bin}/postgres --single -D . postgres </dev/null >/dev/null; cp -r {DATA}.quorate/unlogged/. .
+         {bin}/postgres --single -D . postgres </dev/null >/dev/null; cp -r {DATA}.quorate/unlogged/*/. .
          echo table t | {bin}/postgres --single -D . postgres"
     );
     it.sh("n1", &format!("install -d -m 700 -o postgres {scratch}"));
