@@ -9,7 +9,6 @@ use crate::runtime::published_state::PublishedState;
 use crate::system::clock::boot_time;
 use consensus::io::Role;
 use proto::client::{Consistency, Freshness};
-use rustix::fs::statvfs;
 use std::path::Path;
 
 /// Node-local values that are not part of the published state.
@@ -52,7 +51,7 @@ impl NodeMetrics {
             lease_remaining_ms: api.contacts.lease_until().since_ns(now) / 1_000_000,
             peers: peers.collect(),
             database_bytes: directory_size(&settings.log_dir()) + directory_size(&settings.state_dir.join("snapshots")),
-            disk_free_bytes: statvfs(&settings.state_dir).map_or(0, |space| space.f_bavail * space.f_frsize),
+            disk_free_bytes: os::file::free_bytes(&settings.state_dir).unwrap_or(0),
         }
     }
 }

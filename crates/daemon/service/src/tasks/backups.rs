@@ -82,8 +82,7 @@ pub async fn keep_before_restore(state_dir: &Path, state: State) -> Result<(), R
 /// Keeps the latest files whose names have the length of this one.
 fn store(directory: &Path, name: &str, backup: &[u8]) -> io::Result<()> {
     fs::DirBuilder::new().recursive(true).mode(0o700).create(directory)?;
-    let disk = rustix::fs::statvfs(directory)?;
-    if disk.f_bavail.saturating_mul(disk.f_frsize) < 2 * backup.len() as u64 + LOG_BYTES {
+    if os::file::free_bytes(directory)? < 2 * backup.len() as u64 + LOG_BYTES {
         return Err(io::Error::other("the log needs the room that is left on its disk"));
     }
     let newest = directory.join(name).with_extension(EXTENSION);

@@ -36,8 +36,7 @@ pub async fn watch(api: ClientApi) {
 
 /// Returns `None` if the disk is no limit.
 fn measure(log: &Path) -> io::Result<Option<usize>> {
-    let disk = rustix::fs::statvfs(log)?;
-    let free = disk.f_bavail.saturating_mul(disk.f_frsize);
+    let free = os::file::free_bytes(log)?;
     if room_in(free).is_none() {
         return Ok(None);
     }

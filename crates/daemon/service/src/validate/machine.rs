@@ -14,7 +14,6 @@ use dns::{NameServer, Zone};
 use model::{Guid, VoterId};
 use proto::client::Severity::{Error, Passed, Warning};
 use proto::client::{Finding, ValidateReply};
-use rustix::fs::statvfs;
 use std::fs::File;
 use std::io::{Result, Write};
 use std::net::{IpAddr, SocketAddr, ToSocketAddrs};
@@ -171,10 +170,9 @@ impl Machine {
 
     fn check_free_space(&self) -> Finding {
         let check = "disk space";
-        match statvfs(&self.state_dir) {
+        match os::file::free_bytes(&self.state_dir) {
             Err(error) => finding(Error, &self.name, check, format!("{}: {error}", self.state_dir.display()), "df -h"),
-            Ok(space) => {
-                let free = space.f_bavail * space.f_frsize;
+            Ok(free) => {
                 let text = format!("{} MB are free in {}", free >> 20, self.state_dir.display());
                 match free {
                     0..FREE_BYTES_ERROR => finding(Error, &self.name, check, text, "df -h"),
