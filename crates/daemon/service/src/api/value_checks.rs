@@ -1,30 +1,49 @@
-//! Refuses private properties that can work on no node, useless checkpoints, and the deletion of a secret that is in use. The state machine
-//! does not, because its decisions cannot change within a functional level.
+//! Refuses private properties that can work on no node, useless checkpoints, and the deletion of a secret that is in
+//! use. The state machine does not, because its decisions cannot change within a functional level.
 
 use super::checkpoint_checks;
+use crate::host::check_size;
 use crate::vault::{no_such_secret, refuse_in_command_line};
-use api::record::{RecordKind, SECRETS};
+use api::record::{SECRET_VALUE, SECRETS};
 use cluster_state::State;
 use cluster_state::command::{
-    Command, PropertyChange, PropertyScope, RegistryCommand, ResourceCommand, ResourceTypeCommand,
+    BatchStep, Command, PropertyChange, PropertyScope, RegistryCommand, ResourceCommand, ResourceTypeCommand,
 };
-use model::fold::{Folded, fold};
-use model::hive::join;
+use model::fold::{Folded, equals, fold};
+use model::hive::{Key, join};
 use model::{Refusal, Value, Win32Code, secret, shell_word};
 use resource_schema::Start;
 use std::collections::{BTreeMap, BTreeSet};
 
 pub(super) fn applies_to(command: &Command) -> bool {
-    has_values(command) || checkpoint_checks::applies_to(command)
+    has_values(command) || may_delete_secrets(command) || checkpoint_checks::applies_to(command)
 }
 
 fn has_values(command: &Command) -> bool {
     match command {
         Command::Resource(ResourceCommand::SetProperties { scope, .. })
         | Command::ResourceType(ResourceTypeCommand::SetProperties { scope, .. }) => *scope == PropertyScope::Private,
-        Command::Registry(RegistryCommand::DeleteKey { path, .. }) => RecordKind::of(path) == Some(RecordKind::Secret),
         Command::Registry(write) => !write.as_property_commands().is_empty(),
         Command::Transaction(transaction) => transaction.steps.iter().any(has_values),
+        _ => false,
+    }
+}
+
+fn may_delete_secrets(command: &Command) -> bool {
+    let is_among_them =
+        |path: &str| path.split('\\').find(|name| !name.is_empty()).is_some_and(|it| equals(it, SECRETS));
+    match command {
+        Command::Registry(RegistryCommand::DeleteKey { path, .. } | RegistryCommand::DeleteValue { path, .. }) => {
+            is_among_them(path)
+        }
+        Command::Registry(RegistryCommand::Batch { root, steps }) => {
+            let names_them = |step: &BatchStep| match step {
+                BatchStep::CreateKey { path } | BatchStep::DeleteKey { path } => is_among_them(path),
+                _ => false,
+            };
+            is_among_them(root) || steps.iter().any(names_them)
+        }
+        Command::Transaction(transaction) => transaction.steps.iter().any(may_delete_secrets),
         _ => false,
     }
 }
@@ -33,6 +52,9 @@ pub(super) fn check(state: &State, command: &Command) -> Result<(), Refusal> {
     if checkpoint_checks::applies_to(command) {
         checkpoint_checks::check(state, command)?;
     }
+    if may_delete_secrets(command) {
+        check_deleted_secrets(state, &state.after(command))?;
+    }
     let mut created = Created::default();
     let Command::Transaction(transaction) = command else { return check_step(state, &created, command) };
     let created_key = |step: &'_ Command| match step {
@@ -40,21 +62,11 @@ pub(super) fn check(state: &State, command: &Command) -> Result<(), Refusal> {
         _ => None,
     };
     created.keys = transaction.steps.iter().filter_map(created_key).collect();
-    let mut after = None;
     for (index, step) in transaction.steps.iter().enumerate() {
         if let Command::Resource(ResourceCommand::Create { id, name, type_name, .. }) = step {
             created.types.extend([fold(name), fold(&id.to_string())].map(|key| (key, type_name.as_str())));
         }
-        let checked = match step {
-            // Other steps may delete or change the users of the secret.
-            Command::Registry(RegistryCommand::DeleteKey { path, .. }) if has_values(step) => {
-                let after = after.get_or_insert_with(|| state.after(command));
-                // If the key is still there, the state machine refuses the transaction for a reason of its own.
-                if after.hive().key(path).is_some() { Ok(()) } else { check_unused(after, path) }
-            }
-            _ => check_step(state, &created, step),
-        };
-        checked.map_err(|refusal| refusal.of_step(index))?;
+        check_step(state, &created, step).map_err(|refusal| refusal.of_step(index))?;
     }
     Ok(())
 }
@@ -80,9 +92,6 @@ fn check_step(state: &State, created: &Created<'_>, step: &Command) -> Result<()
         Command::ResourceType(ResourceTypeCommand::SetProperties { type_name, changes, .. }) => {
             (state.spec_of_type(type_name), changes)
         }
-        Command::Registry(RegistryCommand::DeleteKey { path, .. }) if state.hive().key(path).is_some() => {
-            return check_unused(state, path);
-        }
         Command::Registry(write) => {
             return write.as_property_commands().iter().try_for_each(|command| check_step(state, created, command));
         }
@@ -105,6 +114,10 @@ fn check_values(state: &State, mut start: Start, changes: &[PropertyChange]) -> 
                 Refusal::new(Win32Code::ERROR_INVALID_PARAMETER, failure.message).next(next)
             },
         )?;
+        check_size(&start).map_err(|why| {
+            let next = format!("quorate resource offline {}", shell_word(&start.resource_name));
+            Refusal::new(Win32Code::ERROR_INVALID_PARAMETER, format!("The resource could not run: {why}")).next(next)
+        })?;
     }
     let subnets: Vec<_> = state.config().networks.values().map(|network| network.subnet).collect();
     changed.values().try_for_each(|change| resource_types::check_property(&start, &change.name, &subnets)).map_err(
@@ -131,8 +144,13 @@ fn check_references(
     Ok(())
 }
 
-fn check_unused(state: &State, path: &str) -> Result<(), Refusal> {
-    let name = path.trim_end_matches('\\').rsplit('\\').next().unwrap_or_default();
+fn check_deleted_secrets(before: &State, after: &State) -> Result<(), Refusal> {
+    let exists = |state: &State, name: &str| state.hive().value(&join(SECRETS, name), SECRET_VALUE).is_some();
+    let names = before.hive().key(SECRETS).into_iter().flat_map(Key::subkeys).map(Key::name);
+    names.filter(|name| exists(before, name) && !exists(after, name)).try_for_each(|name| check_unused(after, name))
+}
+
+fn check_unused(state: &State, name: &str) -> Result<(), Refusal> {
     let Some(user) = state.users_of_secret(name).first().map(|id| &state.config().resources[id].name) else {
         return Ok(());
     };

@@ -422,16 +422,23 @@ impl Host {
     }
 }
 
-/// Earlier releases had no budget for properties, and a secret can grow after it was named. The host fails a start that
-/// has an error before it runs anything.
-fn fail_if_too_large(start: wire::Start) -> wire::Start {
+/// Earlier releases had no budget for properties, and a secret can grow after it was named.
+pub(crate) fn check_size(start: &Start) -> std::result::Result<(), String> {
+    check_wire_size(&start_to_wire(start))
+}
+
+fn check_wire_size(start: &wire::Start) -> std::result::Result<(), String> {
     /// For what the host adds when it passes the properties on to a library.
     const SPARE_BYTES: usize = 16 << 10;
-    if prost::Message::encoded_len(&start) + SPARE_BYTES <= MESSAGE_BYTES_MAX {
-        return start;
+    if prost::Message::encoded_len(start) + SPARE_BYTES <= MESSAGE_BYTES_MAX {
+        return Ok(());
     }
-    let limit = MESSAGE_BYTES_MAX >> 20;
-    let secret_error = format!("its properties, secrets and checkpoints have more than {limit} MiB together");
+    Err(format!("its properties, secrets and checkpoints have more than {} MiB together", MESSAGE_BYTES_MAX >> 20))
+}
+
+/// The host fails a start that has an error before it runs anything.
+fn fail_if_too_large(start: wire::Start) -> wire::Start {
+    let Err(secret_error) = check_wire_size(&start) else { return start };
     let (properties, checkpoints, secrets) = Default::default();
     wire::Start { properties, checkpoints, secrets, secret_error, ..start }
 }

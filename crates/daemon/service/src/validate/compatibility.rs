@@ -190,3 +190,36 @@ fn device_problem(start: &Start) -> Option<Problem> {
     let text = format!("cannot start without {USE_RESERVATIONS}=0, because {image} is not a whole disk");
     machine.id_of_whole_disk(device).is_none().then(|| (text, properties_command(start)))
 }
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use cluster_state::command::{Command, GroupCommand, PropertyChange, PropertyScope, ResourceCommand};
+    use model::{GroupId, Guid, ResourceId, Value};
+    use state_fixture::{apply_ok, joined};
+
+    /// The service refuses that now, but did not always.
+    #[test]
+    fn resource_whose_secret_is_gone_is_named() {
+        let mut state = joined(1);
+        let (group, name, type_name) = ("Shop".to_owned(), "shop".to_owned(), "Generic Application".to_owned());
+        let (id, group_type) = (GroupId(Guid([1; 16])), model::group_type::UNKNOWN);
+        apply_ok(
+            &mut state,
+            Command::Group(GroupCommand::Create { id, name: group.clone(), group_type, owner: NodeId(1) }),
+        );
+        let id = ResourceId(Guid([2; 16]));
+        apply_ok(
+            &mut state,
+            Command::Resource(ResourceCommand::Create { id, group, name, type_name, separate_monitor: false }),
+        );
+        assert_eq!(of_cluster(&state), []);
+        let value = Some(Value::MultiSz(vec!["A=${secret:word}".into()]));
+        let (scope, changes) = (PropertyScope::Private, vec![PropertyChange { name: "Environment".into(), value }]);
+        apply_ok(
+            &mut state,
+            Command::Resource(ResourceCommand::SetProperties { resource: "shop".into(), scope, changes }),
+        );
+        assert!(format!("{:?}", of_cluster(&state)).contains("resource shop cannot start"));
+    }
+}

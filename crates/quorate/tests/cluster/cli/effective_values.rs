@@ -52,18 +52,6 @@ fn export_is_applied_without_its_states() {
 }
 
 #[test]
-fn validate_names_a_resource_that_cannot_start_again() {
-    let dir = tempfile::tempdir().unwrap();
-    let services = bootstrap(dir.path(), 1);
-    let sh = Shell(&services);
-    sh.ok("app Shop 'sleep 1000'");
-    sh.prints_no("quorate validate || true", "Shop-app");
-    sh.ok("echo hello | quorate secret set word; quorate resource set Shop-app 'Environment=A=${secret:word}'");
-    sh.ok("quorate db delete ClusterSecrets --tree");
-    sh.prints("quorate validate || true", "resource Shop-app cannot start");
-}
-
-#[test]
 fn log_follows_cluster_log_level() {
     let dir = tempfile::tempdir().unwrap();
     let services = bootstrap(dir.path(), 1);

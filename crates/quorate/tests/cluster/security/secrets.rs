@@ -56,7 +56,15 @@ fn references_are_checked() {
     );
     sh.fails("quorate resource set G-app Environment='PW=${secret:bd}'", "no secret \"bd\"");
     sh.fails("quorate resource set G-app CommandLine='login ${secret:db}'", "becomes a command line");
-    sh.fails("quorate secret delete db", "G-app");
+    sh.ok(r#"printf %s '[{"delete_key": "clustersecrets\\DB"}]' >batch"#);
+    for deletion in [
+        "secret delete db",
+        "db delete ClusterSecrets --tree",
+        r"db delete 'ClusterSecrets\db' Value",
+        "db batch batch",
+    ] {
+        sh.fails(&format!("quorate {deletion}"), "G-app");
+    }
     sh.ok("quorate group online G");
     sh.prints(r"printf '\357\273\277two\r\n' | quorate secret set db", "G-app");
     sh.ok("quorate resource restart G-app");

@@ -1,6 +1,6 @@
 //! The connection to a library process: calls, their replies, and notifications from the library.
 
-use crate::wire::{FrameReader, write_message};
+use crate::wire::{FrameReader, check_length, write_message};
 use host_proto::library::{Entry, FromLibrary, Log, Returned, ToLibrary, from_library, to_library};
 use model::Win32Code;
 use resource_abi::level;
@@ -190,13 +190,16 @@ impl Channel {
         }
     }
 
-    /// Makes a call and waits for its reply. Fails only if the process exits or the channel is closed first.
+    /// Makes a call and waits for its reply. Fails if the call is too large, the process exits or the channel is closed.
     pub(crate) async fn call(&self, message: to_library::Message) -> Result<Returned, Failure> {
         let call = self.last_call.get() + 1;
+        let request = ToLibrary { resource: self.number, call, message: Some(message) };
+        // The other resources of the library share the connection.
+        check_length(&request).map_err(|error| Failure::new(Win32Code::ERROR_INVALID_PARAMETER, error.to_string()))?;
         self.last_call.set(call);
         self.in_flight.borrow_mut().insert(call, Stopwatch::start());
         // Sending fails if the process has exited, which the loop below reports.
-        let _ = self.requests.send(ToLibrary { resource: self.number, call, message: Some(message) });
+        let _ = self.requests.send(request);
         loop {
             let returned = self.returned.borrow_mut().remove(&call);
             match returned {
