@@ -34,7 +34,12 @@ pub(super) async fn check_section(context: &Context, section: &str) -> Result<()
 
 /// Samba has several spellings for that, and a share inherits it from `[global]`.
 pub(super) async fn admits_guests(context: &Context, configuration: &str) -> Result<bool, Failure> {
-    Ok(parse(context, configuration).await?.settings.iter().any(|line| line.trim() == "guest ok = Yes"))
+    match parse(context, configuration).await? {
+        Parsed { error: Some(why), .. } => {
+            Err(ConfigError::invalid(format!("Samba refuses its settings: {why}")).into())
+        }
+        Parsed { settings, .. } => Ok(settings.iter().any(|line| line.trim() == "guest ok = Yes")),
+    }
 }
 
 async fn parse(context: &Context, configuration: &str) -> Result<Parsed, Failure> {
