@@ -474,3 +474,18 @@ fn only_the_tags_of_plain_yaml_are_accepted() {
     cluster.must_apply(&file("!!str null"), false);
     assert!(cluster.export().contains("null"));
 }
+
+#[test]
+fn pruning_refuses_a_spelling_that_it_cannot_give() {
+    for section in [
+        "alerts: {NAME: {command: 'true'}}",
+        "nodeChecks: {NAME: {Command: 'true'}}",
+        "affinityRules: {NAME: {type: SameNode}}",
+    ] {
+        let file = |name| format!("{{apiVersion: quorate/v1, {}}}", section.replace("NAME", name));
+        let mut cluster = Cluster::new();
+        cluster.must_apply(&file("Disk"), true);
+        assert_eq!(cluster.apply(&file("DISK"), false), Ok(0));
+        assert!(cluster.apply(&file("DISK"), true).unwrap_err().contains("is spelled \"Disk\""));
+    }
+}

@@ -216,12 +216,23 @@ impl Builder<'_> {
                 return Err(ConfigFileError::new(key.position, message));
             }
             // Names ignore case, so only a file that describes everything decides how they are spelled.
-            if self.prune && kind.class != keys::AFFINITY_RULES && self.names.name(kind.class, &id) != key.text {
+            if kind.class == keys::AFFINITY_RULES {
+                self.check_spelling(&path, &key.text, key.position)?;
+            } else if self.prune && self.names.name(kind.class, &id) != key.text {
                 self.set(&path, keys::NAME, Some(Value::Sz(key.text.clone())), key.position)?;
             }
             items.push(FileObject { id, path, name: &key.text, position: key.position, fields });
         }
         Ok(items)
+    }
+
+    /// For objects whose name is that of their key.
+    fn check_spelling(&self, path: &str, name: &str, position: Position) -> Result<(), ConfigFileError> {
+        let Some(stored) = self.current.key(path).map(|key| key.name()).filter(|it| self.prune && *it != name) else {
+            return Ok(());
+        };
+        let message = format!("{name:?} is spelled {stored:?} in the cluster, and cannot be renamed: delete it first");
+        Err(ConfigFileError::new(position, message))
     }
 
     /// Creates the key of a new object and returns its id.

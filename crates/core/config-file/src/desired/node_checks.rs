@@ -37,6 +37,7 @@ impl Builder<'_> {
         node_check::check_name(&name.text).map_err(invalid)?;
         let known = Vec::from_iter(SETTINGS.iter().map(|row| field(row.name, FieldType::Text, row.meaning)));
         let (fields, path) = (Fields::read(settings, "a node check", &known)?, node_check::path(&name.text));
+        self.check_spelling(&path, &name.text, name.position)?;
         let has_new_probe =
             PROBES.iter().any(|row| fields.get(row.name).is_some() && self.current.value(&path, row.name).is_none());
         self.positions.insert(path.clone(), name.position);

@@ -81,6 +81,7 @@ impl Builder<'_> {
             |why| ConfigFileError::new(position, format!("the alert {:?} cannot be used: {why}", name::shorten(name)));
         name::check_key_name("alert", name).map_err(|refused| invalid(refused.message.to_string()))?;
         let path = alert::path(name);
+        self.check_spelling(&path, name, position)?;
         if let Some(host) = fields.get("webhookHost").map(|node| file_format::text(node, "webhookHost")).transpose()?
             && self.current.value(&path, alert::HOST) != Some(&Value::Sz(host.into()))
         {
