@@ -22,10 +22,11 @@ pub(crate) enum Since {
 }
 
 /// Fails as soon as one of the groups, which have been seen online, changes its state within its probation.
+/// The probation of a group that is moved begins again.
 pub(crate) async fn stay_online(session: &Session<'_>, groups: Vec<(GroupView, Since)>) -> Result<(), Failure> {
-    let now = Instant::now();
-    let with_end = groups.into_iter().map(|(group, since)| (now + time_left(&group, since), group));
-    let mut watched = Vec::from_iter(with_end.filter(|(end, _)| *end > now && !session.global.no_wait));
+    let began = Instant::now();
+    let with_end = groups.into_iter().map(|(group, since)| (began + time_left(&group, since), group));
+    let mut watched = Vec::from_iter(with_end.filter(|(end, _)| *end > began && !session.global.no_wait));
     let sentence = match watched.as_slice() {
         [] => return Ok(()),
         [(_, group)] => format!("Making sure that {} stays online", group.name),
@@ -37,7 +38,17 @@ pub(crate) async fn stay_online(session: &Session<'_>, groups: Vec<(GroupView, S
             tokio::time::sleep(POLL_INTERVAL).await;
             let asked = Instant::now();
             let current = current_views(session, watched.iter().map(|(_, group)| group.id.as_str())).await?;
-            watched.iter().try_for_each(|(_, before)| check_unchanged(before, current.get(&before.id)))?;
+            for (end, before) in &mut watched {
+                match current.get(&before.id) {
+                    Some(now) if is_moved(before, now) && began.elapsed() < session.global.timeout => {
+                        *end = asked + time_left(now, Since::Now);
+                        if now.state() != GroupState::Pending {
+                            before.clone_from(now);
+                        }
+                    }
+                    now => check_unchanged(before, now)?,
+                }
+            }
             watched.retain(|(end, _)| *end > asked);
         }
         Ok(())
@@ -81,6 +92,16 @@ fn time_left(group: &GroupView, since: Since) -> Duration {
         Since::ItsStart => started.elapsed().unwrap_or_default(),
     };
     Duration::from_millis(group.probation_ms.into()).saturating_sub(passed)
+}
+
+/// A group that is Pending may also be restarting after a failure. That shows once it has settled.
+fn is_moved(before: &GroupView, now: &GroupView) -> bool {
+    let has_failed = now.recovering || now.failover_count > before.failover_count;
+    match now.state() {
+        GroupState::Pending => !has_failed,
+        GroupState::Online | GroupState::PartialOnline => !has_failed && now.owner_id != before.owner_id,
+        _ => false,
+    }
 }
 
 fn check_unchanged(before: &GroupView, now: Option<&GroupView>) -> Result<(), Failure> {

@@ -22,8 +22,8 @@ const NAMED_GROUPS_MAX = 3;
 
 /**
  * How the action has ended, unless `status` changes once more. One without a status is final. A success with
- * `probationMs` turns into a failure if `status` changes within that time.
- * @typedef {{ text: string, isFailure?: boolean, status?: string, probationMs?: number }} Verdict
+ * `probationMs` turns into a failure if `status` changes within that time. It begins again if `place` changes too.
+ * @typedef {{ text: string, isFailure?: boolean, status?: string, place?: string, probationMs?: number }} Verdict
  */
 /** Returns null while the action is in progress. @typedef {() => Promise<Verdict | null>} Check */
 
@@ -65,18 +65,19 @@ async function checkFor(title, id, request, plan) {
 /** @param {string} title @param {Check} check @returns {Promise<Verdict>} */
 async function follow(title, check) {
     let last = { status: '', since: 0 };
-    let onProbation = '';
+    /** @type {Verdict | undefined} */
+    let onProbation;
     while (cluster.service) {
         const changed = nextChange();
         const verdict = await check().catch(error => verdictOfError(title, error));
         if (verdict && !verdict.status) return verdict;
         const status = verdict ? `${verdict.isFailure} ${verdict.status}` : '';
-        if (verdict && onProbation && status !== onProbation)
+        if (verdict && onProbation && hasFailedProbation(onProbation, verdict))
             return {
                 text: `${title}: it did not stay online${verdict.isFailure ? `. ${verdict.text}` : ''}`,
                 isFailure: true,
             };
-        if (verdict?.probationMs && !verdict.isFailure) onProbation = status;
+        if (verdict?.probationMs && !verdict.isFailure) onProbation = verdict;
         if (status !== last.status) last = { status, since: performance.now() };
         const holdMs = verdict?.isFailure ? FAILURE_HOLD_MS : verdict?.probationMs || SUCCESS_HOLD_MS;
         if (verdict && performance.now() - last.since >= holdMs) return verdict;
@@ -84,6 +85,10 @@ async function follow(title, check) {
     }
     return { text: `${title}: the login has ended before the result was known`, isFailure: true };
 }
+
+/** @param {Verdict} before @param {Verdict} now */
+const hasFailedProbation = (before, now) =>
+    now.isFailure || (now.status !== before.status && now.place === before.place);
 
 /**
  * The action goes on while the service or the quorum is away.
@@ -108,7 +113,7 @@ const VERBS = { online: 'start', offline: 'stop', restart: 'restart', move: 'mov
  */
 function verdictOn(now, goal, isReached, reason, attempts) {
     const status = `${now.state} ${now.epoch} ${attempts}`;
-    if (isReached) return { text: `${now.name} is ${stateOn(now)}`, status };
+    if (isReached) return { text: `${now.name} is ${stateOn(now)}`, status, place: String(now.owner) };
     const text = `${now.name} did not ${VERBS[goal]} as requested; it is ${stateOn(now)}${reason ? `: ${reason}` : ''}`;
     return { text, isFailure: true, status };
 }
@@ -197,7 +202,8 @@ const planCheck = (title, success, plan, isNew) => async () => {
     );
     const started = groups.filter(({ planned }) => isNew && planned === 'Online');
     const probationMs = started.reduce((most, { now }) => Math.max(most, now?.probation_ms ?? 0), 0);
-    if (wrong.length === 0) return { text: success, status, probationMs };
+    const place = JSON.stringify(groups.map(({ now }) => now?.owner));
+    if (wrong.length === 0) return { text: success, status, place, probationMs };
     const named = wrong.slice(0, NAMED_GROUPS_MAX).map(({ name, now }) => {
         const reason = now?.problem?.cause ?? now?.remark;
         return `${name} is ${now ? stateOn(now) : 'gone'}${reason ? `: ${reason}` : ''}`;

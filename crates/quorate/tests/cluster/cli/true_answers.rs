@@ -32,6 +32,21 @@ fn new_configuration_has_to_stay_online() {
 }
 
 #[test]
+fn probation_follows_a_group_that_is_moved() {
+    let dir = tempfile::tempdir().unwrap();
+    let services = bootstrap(dir.path(), 2);
+    let sh = Shell(&services);
+    let create_and_move = |name: &str, command: &str| {
+        format!(
+            "(until grep -qs 'Making sure' {name}; do sleep 0.1; done; quorate group move {name}) &
+             quorate role create application {name} --command '{command}' 2>{name} || {{ cat {name} >&2; false; }}"
+        )
+    };
+    sh.ok(&create_and_move("Long", "sleep 1000"));
+    sh.fails(&create_and_move("Short", "sleep 4"), "did not stay so");
+}
+
+#[test]
 fn apply_and_diff_judge_what_runs() {
     let dir = tempfile::tempdir().unwrap();
     let services = bootstrap(dir.path(), 1);
