@@ -101,9 +101,10 @@ refuses() {
 # Checks that the replica on a node has every acknowledged block.
 check_blocks() { on "${1#n}" python3 /blocks.py check || fail "blocks are lost or wrong"; }
 
-# Simulates a power loss: the node's processes stop, and its cached writes reach neither the disk nor the peer.
+# Simulates a power loss: the node stops and is silent, and its cached writes reach neither the disk nor the peer.
 switch_off() {
     signal -STOP "$1"
+    cut_off_node "$1"
     drbd "${1#n}" detach --force data
     ip link set lo down
     await 120 "$1 is Down" is_down "$1"
@@ -113,6 +114,7 @@ is_down() { [ "$(ask -o json node show "$1" | member state)" = Down ]; }
 # Restarts a node, with its disk as it was at the power loss.
 switch_on_again() {
     signal -KILL "$1"
+    ip link set "v${1#n}" up
     await 240 "$1 has joined again" is_up "$1"
     on "${1#n}" grep -q ' /srv/data ' /proc/self/mountinfo && fail "the disk is still mounted on $1"
     drbd "${1#n}" down data
