@@ -109,6 +109,8 @@ pub enum Input {
     SnapshotTaken(Snapshot),
     /// That snapshot was not saved, because it could not have been loaded again.
     SnapshotFailed(InternalError),
+    /// That snapshot was not saved, because the disk has no room for it. The log stays as it is.
+    SnapshotPostponed,
     /// Result of a [`crate::ComparisonTask`].
     ChecksumComputed {
         index: u64,

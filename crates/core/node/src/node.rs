@@ -345,6 +345,7 @@ impl Node {
             Input::Unresponsive(voters) => self.consensus.set_unresponsive(voters),
             Input::SnapshotTaken(snapshot) => self.finish_snapshot(snapshot),
             Input::SnapshotFailed(error) => self.abandon_snapshot(now, error),
+            Input::SnapshotPostponed => self.snapshots.fail(now.boot),
             Input::ChecksumComputed { index, parts } => {
                 let digest = Digest { version: store_proto::snapshot::digest_version(&self.version), parts };
                 self.report_digest(index, digest);

@@ -36,7 +36,7 @@ pub trait Shell {
         batches: Vec<(u64, CommittedBatch)>,
         missed_notifications: bool,
     );
-    /// Encodes and saves the snapshot, then responds with `Input::SnapshotTaken` or `Input::SnapshotFailed`.
+    /// Encodes and saves the snapshot, then responds with `Input::SnapshotTaken`, or with why it has not.
     fn save_snapshot(&mut self, task: SnapshotTask);
     /// Checksums the state, then responds with `Input::ChecksumComputed`.
     fn compute_checksum(&mut self, task: ComparisonTask);

@@ -58,6 +58,11 @@ impl StorageError {
         matches!(self, StorageError::Damaged { .. } | StorageError::Lost { .. })
     }
 
+    pub fn is_disk_full(&self) -> bool {
+        use io::ErrorKind::{QuotaExceeded, StorageFull};
+        matches!(self, StorageError::Io { source, .. } if matches!(source.kind(), StorageFull | QuotaExceeded))
+    }
+
     pub(crate) fn lost(path: impl Into<String>, detail: impl Into<String>) -> StorageError {
         StorageError::Lost { path: path.into(), detail: detail.into() }
     }

@@ -35,9 +35,9 @@ pub(crate) fn write(
     let name = name_of(&written);
     let new_name = format!("{name}{NEW_SUFFIX}");
     let file = directory.create(&new_name)?;
-    file.write_at(&header, 0)?;
-    file.write_at(&snapshot.data, header.len() as u64)?;
-    file.sync()?;
+    let stored = file.write_at(&header, 0).and_then(|()| file.write_at(&snapshot.data, header.len() as u64));
+    // The log needs the room of a part. If it stays, the next start removes it.
+    stored.and_then(|()| file.sync()).inspect_err(|_| drop(directory.remove(&new_name)))?;
     directory.rename(&new_name, &name)?;
     directory.sync()?;
     Ok(written)

@@ -76,11 +76,14 @@ fn save_snapshots(mut store: impl SnapshotStore, tasks: &mpsc::Receiver<Snapshot
                 continue;
             }
         };
-        if let Err(error) = store.save_snapshot(&snapshot) {
-            events.send(Event::Fatal(error.to_string()));
-            return;
+        match store.save_snapshot(&snapshot) {
+            Ok(()) => events.input(Input::SnapshotTaken(snapshot)),
+            Err(error) if error.is_disk_full() => {
+                tracing::warn!("a snapshot is postponed, and the log keeps growing: {error}");
+                events.input(Input::SnapshotPostponed);
+            }
+            Err(error) => return events.send(Event::Fatal(error.to_string())),
         }
-        events.input(Input::SnapshotTaken(snapshot));
         // This thread has held a second copy of the state, and now sleeps.
         mimalloc::collect(true);
     }
