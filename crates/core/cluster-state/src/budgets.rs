@@ -23,7 +23,7 @@ const RESERVE_DIVISOR: usize = 16;
 
 impl Apply<'_> {
     pub(crate) fn apply_within_budgets(&mut self, command: &Command) -> Result<Reply, Refused> {
-        if self.state.is_sure_to_fit(command) || !self.state.supports(Feature::Budgets) {
+        if self.state.is_sure_to_fit(command) || !self.state.has_budgets() {
             return self.apply_with_history(command);
         }
         let is_application_data =
@@ -31,9 +31,11 @@ impl Apply<'_> {
         let before = self.state.clone();
         let reply = self.apply_with_history(command)?;
         let hives = Versions { before: &before.hive, after: &self.state.hive };
-        let checked = hives
-            .check_key("", Some(before.hive.root()), self.state.hive.root())
-            .and_then(|()| before.check_quota(self.state.database_bytes(), is_application_data));
+        let checked = hives.check_key("", Some(before.hive.root()), self.state.hive.root()).and_then(|()| {
+            // Each node gets a copy of a template.
+            self.sync_copies();
+            before.check_quota(self.state.database_bytes(), is_application_data)
+        });
         checked.map(|()| reply).inspect_err(|_| self.roll_back(before))
     }
 }
@@ -57,6 +59,15 @@ impl State {
             Value::Qword(bytes) => usize::try_from(*bytes).ok(),
             _ => None,
         }
+    }
+
+    /// For what a resource stores by itself.
+    pub(crate) fn check_room_for(&self, added_bytes: usize) -> Result<(), Refused> {
+        if self.has_budgets() { self.check_quota(self.database_bytes() + added_bytes, false) } else { Ok(()) }
+    }
+
+    fn has_budgets(&self) -> bool {
+        self.supports(Feature::Budgets)
     }
 
     /// Spares the most frequent requests the copy of the state that a rollback needs.

@@ -3,11 +3,13 @@
 use bytes::Bytes;
 use cluster_state::State;
 use cluster_state::command::{
-    BatchStep, Command, Entry, GroupCommand, MemberCommand, PropertyChange, PropertyScope, RegistryCommand, Transaction,
+    BatchStep, Command, Entry, GroupCommand, LogCommand, MemberCommand, PropertyChange, PropertyScope, RegistryCommand,
+    ReportStatus, Reports, ResourceCommand, ResourceReport, Transaction,
 };
 use model::budget::{DATABASE_BYTES, KEY_BYTES, MIB, OBJECT_BYTES, PROPERTIES_BYTES, ROOM, ROOM_KEY};
+use model::checkpoint::{FileImage, SavedFile};
 use model::hive::{Key, stored_bytes};
-use model::{GroupId, Guid, NodeId, Refusal, Requester, Value, WallTime, Win32Code};
+use model::{GroupId, Guid, NodeId, Refusal, Requester, ResourceId, Value, WallTime, Win32Code};
 use state_fixture::{apply_ok, entry, joined};
 
 const GROUP: GroupId = GroupId(Guid([5; 16]));
@@ -135,6 +137,44 @@ fn node_with_little_room_lowers_the_quota() {
     apply_ok(&mut state, batch(&format!("Nodes\\2\\{ROOM_KEY}"), ROOM, Value::Qword(10 * MIB as u64)));
     let refusal = fill(&mut state, set_value, &many_keys("Shop", 2), State::database_bytes, 10 * MIB);
     assert!(refusal.message.contains("The disk of n2"), "{refusal}");
+}
+
+#[test]
+fn copies_count_for_the_quota() {
+    let mut state = cluster();
+    apply_ok(&mut state, batch(&format!("Nodes\\2\\{ROOM_KEY}"), ROOM, Value::Qword(5 * MIB as u64)));
+    ["a", "b"].into_iter().for_each(|name| request(&mut state, set_property("", name, data(900_000))).unwrap());
+    let changes = vec![PropertyChange { name: "Copies".into(), value: Some(Value::Dword(3)) }];
+    let copy = GroupCommand::SetProperties { group: "Web".into(), scope: PropertyScope::Common, changes };
+    assert_eq!(request(&mut state, Command::Group(copy.clone())).unwrap_err().code, Win32Code::ERROR_DISK_FULL);
+    request(&mut state, set_property("", "b", data(1))).unwrap();
+    request(&mut state, Command::Group(copy)).unwrap();
+}
+
+#[test]
+fn checkpoint_does_not_grow_a_full_database() {
+    let (mut state, resource) = (cluster(), ResourceId(Guid([6; 16])));
+    let (group, name, type_name) = ("Web".into(), "app".into(), "Generic Application".into());
+    let create = ResourceCommand::Create { id: resource, group, name, type_name, separate_monitor: false };
+    apply_ok(&mut state, Command::Resource(create));
+    let path = format!("Resources\\{resource}\\FileSync\\/file");
+    apply_ok(&mut state, Command::Registry(RegistryCommand::CreateKey { path: path.clone() }));
+    apply_ok(&mut state, Command::Group(GroupCommand::Online { group: "Web".into(), node: None, flags: 0 }));
+    apply_ok(&mut state, batch(&format!("Nodes\\2\\{ROOM_KEY}"), ROOM, Value::Qword(5 * MIB as u64)));
+    fill(&mut state, set_value, &many_keys("Shop", 1), State::database_bytes, 5 * MIB);
+    let start = state.attempt_spec(resource).unwrap();
+    for (sequence, bytes) in [(1, 100_000), (2, 500_000)] {
+        let image =
+            FileImage { content: Bytes::from_static(&DATA[..bytes]), mode: 0, owner: "a".into(), group: "a".into() };
+        let file = Some(SavedFile { path: "/file".into(), image: Ok(image) }.into());
+        let (epoch, attempt, status, (code, message, ages)) =
+            (start.epoch, start.attempt, ReportStatus::Saved, Default::default());
+        let reports = vec![ResourceReport { resource, epoch, attempt, sequence, status, code, message, ages, file }];
+        let (node, incarnation) = (NodeId(3), state.active_incarnation(NodeId(3)).unwrap());
+        state_fixture::apply(&mut state, LogCommand::Reports(Reports { node, incarnation, reports }));
+        assert_eq!(state.hive().value(&path, "Content"), Some(&data(100_000)));
+    }
+    assert!(state.hive().value(&path, "Problem").unwrap().texts()[0].contains("5 MiB"));
 }
 
 #[test]

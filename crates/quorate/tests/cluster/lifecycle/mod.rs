@@ -3,6 +3,7 @@
 
 pub(crate) mod budgets;
 mod cluster_size;
+mod each_limit;
 mod every_kind;
 pub(crate) mod joining;
 pub(crate) mod limits;

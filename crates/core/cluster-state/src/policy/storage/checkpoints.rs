@@ -49,7 +49,10 @@ impl Apply<'_> {
             {
                 Some(total_size_problem())
             }
-            Ok(_) => None,
+            Ok(image) => {
+                let added = image.content.len().saturating_sub(content(known).map_or(0, |old| old.len()));
+                self.state.check_room_for(added).err().map(|refused| refused.message.to_string())
+            }
             Err(why) => Some(why.clone()),
         };
         let mut draft = Draft::new(self.state);
