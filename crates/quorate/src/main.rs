@@ -41,7 +41,14 @@ use std::process::ExitCode;
 #[global_allocator]
 static ALLOCATOR: mimalloc::MiMalloc = mimalloc::MiMalloc;
 
+/// The processes that run all the time, and start no application by themselves.
+const WITHOUT_HUGE_PAGES: [&str; 3] = ["serve", "resource-host", "resource-guard"];
+
 fn main() -> ExitCode {
+    // The allocator has turned them off, which databases and virtual machines would inherit.
+    if !std::env::args_os().nth(1).is_some_and(|command| WITHOUT_HUGE_PAGES.iter().any(|it| command == *it)) {
+        let _ = rustix::thread::disable_transparent_huge_pages(false);
+    }
     // Dispatch the service's internal processes first, before a command creates threads, handles signals or opens
     // files.
     if let Some(status) = resource_host::dispatch(nfs_clients::open).or_else(replica::dispatch) {

@@ -25,3 +25,40 @@ fn resource_that_has_outgrown_a_message_fails_alone() {
     sh.fails("quorate group online Shop", "more than 4 MiB");
     sh.ok("quorate wait group:Mail --for online; test $(wc -l <starts) = 1");
 }
+
+#[test]
+fn snapshot_without_room_is_postponed() {
+    let Some(()) = lab::root_or_skip("mount a small disk") else { return };
+    let dir = tempfile::tempdir().unwrap();
+    let services = bootstrap(dir.path(), 1);
+    let step =
+        |number| serde_json::json!({ "set_value": { "name": format!("{number}"), "value": "x".repeat(500_000) } });
+    let steps = Vec::from_iter([serde_json::json!({ "create_key": "KEY" })].into_iter().chain((0..10).map(step)));
+    std::fs::write(dir.path().join("batch"), serde_json::to_string(&steps).unwrap()).unwrap();
+    let script = r#"
+        mkdir small; mount -t tmpfs -o size=600m,mode=700 small small
+        export QUORATE_CLUSTER=$PWD/small
+        quorate dev --nodes 1 --no-demo --dir small >dev.log 2>&1 &
+        trap "kill $!; wait" EXIT
+        until grep -q Ctrl-C dev.log; do kill -0 $!; sleep 0.1; done
+        write() { sed s/KEY/$1/ batch | quorate db batch -; }
+        for key in 1 2 3 4 5 6 7 8 9 10 11 12; do write $key; done
+        until fallocate -l $(( $(df --output=avail small | tail -1) - 55000 ))K small/other; do sleep 0.1; done
+        pid=$(quorate -o json node status | grep '"pid"')
+        for again in 1 2 3 4 5; do write 1; done
+        until grep -rqs 'snapshot is postponed' small/node1/*.log; do quorate db set Test tick 1; sleep 0.1; done
+        quorate db delete 1 --tree
+        test "$pid" = "$(quorate -o json node status | grep '"pid"')""#;
+    std::fs::write(dir.path().join("script"), script).unwrap();
+    Shell(&services).ok("timeout 300 unshare --mount sh -e script");
+}
+
+#[test]
+fn applications_may_use_huge_pages() {
+    let dir = tempfile::tempdir().unwrap();
+    let services = bootstrap(dir.path(), 1);
+    let sh = Shell(&services);
+    sh.ok("app G 'grep THP_enabled /proc/self/status >theirs; exec sleep 1000'; quorate group online G");
+    sh.eventually("grep THP_enabled /proc/self/status | cmp - theirs");
+    sh.prints_no(&format!("grep THP_enabled /proc/{}/status", sh.json("quorate node status")["pid"]), "1");
+}
