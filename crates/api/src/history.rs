@@ -60,6 +60,12 @@ pub const OPERATIONAL_VALUES: &[&str] =
     &["PersistentState", "DefaultOwner", keys::DELETING, keys::MAINTENANCE_MODE, keys::PAUSED];
 
 impl Change {
+    #[must_use]
+    pub fn with_objects(&self, objects: Vec<ChangedObject>) -> Change {
+        let (reason, requester, to_restart) = (self.reason.clone(), self.requester.clone(), self.to_restart.clone());
+        Change { objects, reason, requester, to_restart, ..*self }
+    }
+
     /// Returns the approximate size in bytes.
     pub fn size(&self) -> usize {
         const OBJECT_OVERHEAD: usize = 128;

@@ -20,19 +20,14 @@ pub use role_planner::{
 };
 
 use crate::request::new_guid;
-use crate::{Client, GroupView, Reply, find_disk};
-use api::copies::COPIES;
-use api::keys::{self, GROUPS};
-use api::node_check::{self, GROUP_CHECKS};
+use crate::{Client, find_disk};
+use api::node_check;
 use api::record::{SECRET_VALUE, SECRETS};
-use api::stored::{list, number, text};
-use model::dependency::parse_all;
-use model::hive::{Key, join};
-use model::{Hive, NodeId, NodeState, Refusal, Value, Win32Code, fold, shell_word};
+use model::hive::join;
+use model::{NodeId, NodeState, Refusal, Value, Win32Code, shell_word};
 use proto::command::Command;
-use proto::command::types::{GroupCommand, GroupDependency, RegistryCommand};
+use proto::command::types::RegistryCommand;
 use role_planner::{ClusterFacts, ExistingResource, RoleSteps, superuser_secret};
-use std::collections::BTreeSet;
 
 /// A new role, which is offline.
 #[derive(Clone, PartialEq, Eq, Debug)]
@@ -92,39 +87,6 @@ impl Client {
         }
         self.execute_with_disks_offline(&disks, steps).await?;
         Ok(CreatedRole { group, groups, superuser_password })
-    }
-
-    /// Returns the ids of a role's groups, in the order in which they stop: the one for its readers, its own, and its
-    /// template, unless another group depends on that.
-    pub async fn groups_of_role(&self, role: &str) -> Result<Vec<String>, Refusal> {
-        let main = self.group(role).await?;
-        Ok(groups_of_role(&self.configuration().await?, &main.id))
-    }
-
-    /// Returns the main group of each role. Every group is one, unless it is part of another role or of the cluster.
-    pub async fn roles(&self) -> Result<Vec<GroupView>, Refusal> {
-        let hive = self.configuration().await?;
-        let mut groups = self.groups().await?;
-        groups.retain(|group| !group.core && hive.key(&join(GROUPS, &group.id)).is_some());
-        let has_providers = |group: &&Key| !providers(group).is_empty();
-        let parts_of =
-            |main: &Key| Vec::from_iter(groups_of_role(&hive, main.name()).into_iter().filter(|id| id != main.name()));
-        let parts = BTreeSet::from_iter(all_groups(&hive).filter(has_providers).flat_map(parts_of));
-        groups.retain(|group| !parts.contains(&group.id));
-        Ok(groups)
-    }
-
-    /// Returns the refusal that [`Client::delete_role`] would get now.
-    pub async fn check_role_deletion(&self, role: &str) -> Result<(), Refusal> {
-        let main = self.group(role).await?;
-        self.check_all(deletion_steps(&self.configuration().await?, &main.id)).await
-    }
-
-    /// Deletes a role's groups with their resources, and the node checks that were created for it. Its secrets stay,
-    /// because its data may still need them. Running resources are stopped first, in no order between the groups.
-    pub async fn delete_role(&self, role: &str) -> Result<Reply, Refusal> {
-        let main = self.group(role).await?;
-        self.execute_all(deletion_steps(&self.configuration().await?, &main.id)).await
     }
 
     async fn role_steps(&self, plan: &RolePlan) -> Result<RoleSteps, Refusal> {
@@ -190,62 +152,4 @@ impl Client {
         }
         Ok(nodes)
     }
-}
-
-fn all_groups(hive: &Hive) -> impl Iterator<Item = &Key> {
-    hive.key(GROUPS).into_iter().flat_map(Key::subkeys)
-}
-
-fn providers(group: &Key) -> Vec<String> {
-    parse_all(text(group, keys::DEPENDS_ON), "provider").unwrap_or_default()
-}
-
-/// The further groups of a role have the names that the planner gives them.
-fn groups_of_role(hive: &Hive, id: &str) -> Vec<String> {
-    let Some(main) = hive.key(&join(GROUPS, id)) else { return vec![id.to_owned()] };
-    let named = |suffix: &str| {
-        let name = format!("{}-{suffix}", text(main, keys::NAME));
-        all_groups(hive).find(|group| fold::equals(text(group, keys::NAME), &name))
-    };
-    let depends_on = |group: &Key, template: &Key| providers(group).iter().any(|id| id == template.name());
-    let is_own_template =
-        |group: &&Key| number(group, COPIES).is_some_and(|count| count > 0) && depends_on(main, group);
-    let template = ["service", "replica"].into_iter().filter_map(named).find(is_own_template);
-    let readers = named("read").filter(|readers| template.is_some_and(|template| depends_on(readers, template)));
-    let mut groups = Vec::from_iter(readers.into_iter().chain([main]).map(|group| group.name().to_owned()));
-    let is_shared = |template: &Key| {
-        all_groups(hive).any(|it| depends_on(it, template) && !groups.iter().any(|id| id == it.name()))
-    };
-    groups.extend(template.filter(|template| !is_shared(template)).map(|template| template.name().to_owned()));
-    groups
-}
-
-fn deletion_steps(hive: &Hive, id: &str) -> Vec<Command> {
-    let ids = groups_of_role(hive, id);
-    let (own, others): (Vec<&Key>, Vec<&Key>) =
-        all_groups(hive).partition(|group| ids.iter().any(|id| id == group.name()));
-    let mut steps = Vec::new();
-    // A group that is still stopping would keep its template from being deleted.
-    for group in &own {
-        for provider in providers(group).into_iter().filter(|provider| ids.contains(provider)) {
-            let change = GroupDependency::Remove { provider };
-            steps.push(Command::Group(GroupCommand::Depend { group: group.name().into(), change }));
-        }
-    }
-    steps.extend(ids.iter().map(|id| Command::Group(GroupCommand::Delete { group: id.clone(), force: true })));
-    let checks_of = |group: &Key| {
-        let named = list(group, GROUP_CHECKS).unwrap_or_default().iter();
-        Vec::from_iter(named.map(|check| check.split(':').next().unwrap_or_default().to_owned()))
-    };
-    let is_used = |check: &str| others.iter().any(|group| checks_of(group).iter().any(|it| fold::equals(it, check)));
-    for group in own {
-        let prefix = role_planner::check_prefix(text(group, keys::NAME));
-        let unused = checks_of(group).into_iter().filter(|check| check.starts_with(&prefix) && !is_used(check));
-        steps.extend(
-            unused.map(|check| {
-                Command::Registry(RegistryCommand::DeleteKey { path: node_check::path(&check), tree: true })
-            }),
-        );
-    }
-    steps
 }

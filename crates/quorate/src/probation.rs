@@ -11,7 +11,7 @@ use std::time::{Duration, Instant, SystemTime};
 
 const POLL_INTERVAL: Duration = Duration::from_millis(200);
 /// More groups than this are fetched in one query.
-const SINGLE_QUERIES_MAX: usize = 20;
+pub(crate) const SINGLE_QUERIES_MAX: usize = 20;
 
 /// When the probation of a group began.
 #[derive(Clone, Copy)]

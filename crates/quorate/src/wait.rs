@@ -2,12 +2,14 @@
 
 use crate::commands::Session;
 use crate::exit_status::Failure;
+use crate::probation::{SINGLE_QUERIES_MAX, current_views};
 use crate::render::printable;
 use crate::shell;
 use crate::view::{GroupView, ResourceView};
 use indicatif::{ProgressBar, ProgressStyle};
 use model::release::STOP_FAILED;
 use model::{GroupState, NodeState, ResourceState, Win32Code};
+use std::collections::BTreeMap;
 use std::time::{Duration, Instant};
 
 /// Tick interval of the spinner.
@@ -179,14 +181,47 @@ pub(crate) async fn running_again(
     groups: Vec<client::GroupView>,
 ) -> Result<Vec<client::GroupView>, Failure> {
     let quiet = Session { client: session.client.clone(), output: &session.output.muted(), global: session.global };
-    let mut running = Vec::new();
-    for before in groups {
-        match group(&quiet, before, &GroupGoal::RunningAgain).await {
-            Err(failure) if failure.refusal.code != Win32Code::ERROR_GROUP_NOT_FOUND => return Err(failure),
-            waited => running.extend(waited.ok()),
+    Ok(self::groups(&quiet, groups, &GroupGoal::RunningAgain).await?.into_values().collect())
+}
+
+/// Waits for several groups, and returns those that still exist, by ID. Many groups are read in one query, and only one of
+/// them is watched.
+pub(crate) async fn groups(
+    session: &Session<'_>,
+    mut left: Vec<client::GroupView>,
+    goal: &GroupGoal,
+) -> Result<BTreeMap<String, client::GroupView>, Failure> {
+    let mut reached = BTreeMap::new();
+    while left.len() > SINGLE_QUERIES_MAX {
+        // The last one to be requested is likely to finish last.
+        reached.extend(unless_deleted(group(session, left.remove(left.len() - 1), goal).await)?);
+        let asked = Instant::now();
+        let mut current = current_views(session, left.iter().map(|group| group.id.as_str())).await?;
+        for before in std::mem::take(&mut left) {
+            match current.remove(&before.id) {
+                Some(now) if goal.is_reached(&before, &now) => {
+                    drop(reached.insert(now.id.clone(), check_owner(&before, now, goal)?))
+                }
+                Some(_) => left.push(before),
+                None => {}
+            }
+        }
+        if left.len() > SINGLE_QUERIES_MAX {
+            // Leave the service time for the groups.
+            tokio::time::sleep(asked.elapsed() * 2).await;
         }
     }
-    Ok(running)
+    for before in left {
+        reached.extend(unless_deleted(group(session, before, goal).await)?);
+    }
+    Ok(reached)
+}
+
+fn unless_deleted(waited: Result<client::GroupView, Failure>) -> Result<Option<(String, client::GroupView)>, Failure> {
+    match waited {
+        Err(failure) if failure.refusal.code == Win32Code::ERROR_GROUP_NOT_FOUND => Ok(None),
+        waited => waited.map(|now| Some((now.id.clone(), now))),
+    }
 }
 
 /// Repeats a query until it has a result. Returns `None` after `--timeout`.

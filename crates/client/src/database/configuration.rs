@@ -9,7 +9,7 @@ use model::{Hive, Refusal, RequestId, WallTime, Win32Code};
 use proto::answer::Reply;
 use proto::client::query_reply::Result as Wire;
 use proto::client::query_request::Query;
-use proto::client::{ChangesQuery, KeyTreeQuery, SearchReply, SearchRequest};
+use proto::client::{ChangesQuery, KeyTreeQuery, ObjectNames, SearchReply, SearchRequest};
 use proto::command::Command;
 use proto::command::types::Transaction;
 use proto::history::{Change, change_from_wire};
@@ -18,6 +18,8 @@ use tokio::time::{Instant, sleep};
 
 /// Depth of object keys below the root: class, object, private properties or checkpoints, checkpointed file.
 const DEPTH: u32 = 4;
+/// With more names, reading everything is as quick.
+const NAMES_MAX: usize = 5_000;
 /// Delay before retrying while there is no leader.
 const RETRY_INTERVAL: Duration = Duration::from_millis(100);
 
@@ -34,13 +36,24 @@ impl Client {
     /// Returns a consistent snapshot of the cluster's objects as the database stores them, without timestamps, security
     /// descriptors, application data, or the copies that the cluster derives from templates.
     pub async fn configuration(&self) -> Result<Hive, Refusal> {
+        self.read_configuration(None).await
+    }
+
+    /// Like [`Client::configuration`], but it may lack groups with their resources. It has those of the groups, resources,
+    /// sets and rules with these names or ids, and the groups that start directly before or after them.
+    pub async fn configuration_around(&self, names: impl IntoIterator<Item = String>) -> Result<Hive, Refusal> {
+        let names = Vec::from_iter(names);
+        self.read_configuration((names.len() <= NAMES_MAX).then_some(ObjectNames { names })).await
+    }
+
+    async fn read_configuration(&self, around: Option<ObjectNames>) -> Result<Hive, Refusal> {
         let only = keys::CLASSES
             .iter()
             .chain(&[keys::PARAMETERS])
             .chain(api::classification::RECORD_KEYS)
             .map(ToString::to_string)
             .collect();
-        let keys = self.query_key_tree(KeyTreeQuery { path: String::new(), depth: DEPTH, only }).await?;
+        let keys = self.query_key_tree(KeyTreeQuery { path: String::new(), depth: DEPTH, only, around }).await?;
         let mut hive = HiveBuilder::new(WallTime::default(), None);
         for key in keys {
             if !key.path.is_empty() {
@@ -62,8 +75,12 @@ impl Client {
     /// Returns the newest `limit` configuration changes with a number above `after`, oldest first. A `limit` of 0
     /// returns all that are retained.
     pub async fn changes(&self, after: u64, limit: u32) -> Result<Vec<Change>, Refusal> {
+        self.read_changes(ChangesQuery { after, limit, name: None }).await
+    }
+
+    pub(crate) async fn read_changes(&self, query: ChangesQuery) -> Result<Vec<Change>, Refusal> {
         let mut changes = Vec::new();
-        for chunk in self.query_in_pieces(Query::Changes(ChangesQuery { after, limit })).await? {
+        for chunk in self.query_in_pieces(Query::Changes(query)).await? {
             let Wire::Changes(chunk) = chunk else { return Err(unexpected()) };
             for change in chunk.changes {
                 changes.push(change_from_wire(change).map_err(|error| decode_failed(&error))?);

@@ -37,7 +37,7 @@ impl Client {
     /// Returns a consistent snapshot of a key and its subkeys, `depth` levels deep. Each key precedes its subkeys,
     /// which are sorted. Security descriptors are omitted.
     pub async fn key_tree(&self, path: &str, depth: u32) -> Result<Vec<Key>, Refusal> {
-        self.query_key_tree(KeyTreeQuery { path: path.into(), depth, only: Vec::new() }).await
+        self.query_key_tree(KeyTreeQuery { path: path.into(), depth, only: Vec::new(), around: None }).await
     }
 
     pub(crate) async fn query_key_tree(&self, query: KeyTreeQuery) -> Result<Vec<Key>, Refusal> {

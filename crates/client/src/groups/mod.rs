@@ -7,3 +7,4 @@ pub(crate) mod group;
 pub(crate) mod group_set;
 mod replica;
 pub(crate) mod resource;
+mod role_parts;

@@ -68,6 +68,13 @@ impl Client {
             requested = requested.saturating_mul(4);
         }
     }
+
+    /// Like all of [`Client::history`], but it may lack the objects that have never had this name, nor been in a group of
+    /// this name.
+    pub async fn history_around(&self, name: &str) -> Result<Vec<Change>, Refusal> {
+        let query = proto::client::ChangesQuery { name: Some(name.into()), ..Default::default() };
+        Ok(merge_actions(self.read_changes(query).await?))
+    }
 }
 
 /// What the cluster changes by itself meanwhile, such as a network that it has found, splits no action.

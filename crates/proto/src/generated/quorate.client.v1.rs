@@ -391,6 +391,13 @@ pub struct Assessment {
     /// All findings of validation.
     #[prost(message, repeated, tag = "4")]
     pub findings: ::prost::alloc::vec::Vec<Finding>,
+    /// The rest is left out of a brief assessment.
+    #[prost(uint32, tag = "5")]
+    pub groups_online: u32,
+    #[prost(message, repeated, tag = "6")]
+    pub locked_groups: ::prost::alloc::vec::Vec<GroupView>,
+    #[prost(message, repeated, tag = "7")]
+    pub resources_in_maintenance: ::prost::alloc::vec::Vec<ResourceView>,
 }
 /// Something that is not in its desired state.
 #[non_exhaustive]
@@ -453,7 +460,7 @@ pub struct ExplainQuery {
     pub at_ms: ::core::option::Option<u64>,
 }
 /// Lists configuration changes.
-#[derive(Clone, Copy, PartialEq, Eq, Hash, ::prost::Message)]
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
 pub struct ChangesQuery {
     /// Only changes with a higher number.
     #[prost(uint64, tag = "1")]
@@ -461,6 +468,9 @@ pub struct ChangesQuery {
     /// Return only this many of the newest changes; 0 for all.
     #[prost(uint32, tag = "2")]
     pub limit: u32,
+    /// Leave out the objects that have never had this name, nor been in a group of this name. A service may ignore it.
+    #[prost(string, optional, tag = "3")]
+    pub name: ::core::option::Option<::prost::alloc::string::String>,
 }
 /// Lists objects with only the fields that an enumeration needs, instead of their full views.
 #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
@@ -567,6 +577,16 @@ pub struct KeyTreeQuery {
     /// Include only the direct subkeys with these names; empty for all.
     #[prost(string, repeated, tag = "780")]
     pub only: ::prost::alloc::vec::Vec<::prost::alloc::string::String>,
+    /// With `only`, at the root: leave out the groups that have nothing to do with these objects, and their resources.
+    /// A service may ignore it.
+    #[prost(message, optional, tag = "3")]
+    pub around: ::core::option::Option<ObjectNames>,
+}
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct ObjectNames {
+    /// Names or ids. Unknown ones are ignored.
+    #[prost(string, repeated, tag = "1")]
+    pub names: ::prost::alloc::vec::Vec<::prost::alloc::string::String>,
 }
 #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
 pub struct ValueQuery {

@@ -1,26 +1,28 @@
-//! Implements `quorate export`, `apply`, `diff`, `history` and `revert`.
+//! Implements `quorate export`, `apply`, `diff` and `revert`.
 //!
 //! The target configuration is computed here, with the `config-file` crate, from the current cluster database, and
 //! applied as one transaction. If another change was made in the meantime, the transaction is refused and the target is
 //! recomputed.
 
 use super::Session;
+use super::history::latest_change;
 use super::live_state::LiveState;
-use crate::args::configuration::{Apply, ChangeSelector, Diff, Export, History, Revert};
+use crate::args::configuration::{Apply, ChangeSelector, Diff, Export, Revert};
 use crate::exit_status::{Exit, Failure};
 use crate::input::text_file;
 use crate::outcome::Outcome;
 use crate::output::Output;
+use crate::probation::current_views;
 use crate::render;
 use crate::shell;
-use crate::view::{ChangeView, ConfigurationView};
+use crate::view::ConfigurationView;
 use client::{Change, Refusal, Reply, Rights, Win32Code, raw};
 use config_file::DesiredConfig;
 use config_file::{
     DiffFormatter, ObjectDiff, PlannedCommand, Position, desired_config, difference, plan_steps, revert_change,
 };
 use model::GroupState;
-use model::{Hive, NodeId, fold};
+use model::{Hive, NodeId};
 use proto::command::Command;
 use proto::command::types::{ResourceCommand, Transaction};
 use std::collections::{BTreeMap, BTreeSet};
@@ -35,7 +37,8 @@ pub(super) fn print_schema(output: &Output) -> Result<(), Failure> {
 }
 
 pub(super) async fn export(session: &Session<'_>, args: Export) -> Result<Outcome, Failure> {
-    let exported = config_file::export(&session.client.configuration().await?, &args.names)?;
+    let names = (!args.names.is_empty()).then(|| args.names.clone());
+    let (_, exported) = with_configuration(session, names, |hive| Ok(config_file::export(hive, &args.names)?)).await?;
     match args.file {
         Some(file) => {
             let written = os::file::save(&file, exported.to_yaml().as_bytes(), 0o600);
@@ -46,6 +49,22 @@ pub(super) async fn export(session: &Session<'_>, args: Export) -> Result<Outcom
     }
 }
 
+/// Computes from the configuration around some objects. An error is taken from all of it, which has the similar names.
+async fn with_configuration<T>(
+    session: &Session<'_>,
+    names: Option<Vec<String>>,
+    compute: impl Fn(&Hive) -> Result<T, Failure>,
+) -> Result<(Hive, T), Failure> {
+    if let Some(names) = names {
+        let part = session.client.configuration_around(names).await?;
+        if let Ok(result) = compute(&part) {
+            return Ok((part, result));
+        }
+    }
+    let all = session.client.configuration().await?;
+    compute(&all).map(|result| (all, result))
+}
+
 pub(super) async fn apply(session: &Session<'_>, args: Apply) -> Result<Outcome, Failure> {
     let file = args.file.or(args.filename).expect("only --schema does without");
     let source = Source::read(session, file, args.prune, args.keep_states)?;
@@ -53,9 +72,8 @@ pub(super) async fn apply(session: &Session<'_>, args: Apply) -> Result<Outcome,
         LiveState::require_service(session).await?;
     }
     let outcome = apply_source(session, &source, args.restart).await?;
-    if let Ok(groups) = session.client.groups().await {
-        session.warn_without_fencing(groups.into_iter().map(|group| group.id).collect()).await;
-    }
+    let all = async || session.client.groups().await.unwrap_or_default().into_iter().map(|group| group.id).collect();
+    session.warn_without_fencing(if let Some(names) = source.names() { names } else { all().await }).await;
     Ok(outcome)
 }
 
@@ -89,31 +107,6 @@ pub(super) async fn diff(session: &Session<'_>, args: Diff) -> Result<Outcome, F
     Ok(outcome)
 }
 
-pub(super) async fn history(session: &Session<'_>, args: History) -> Result<Outcome, Failure> {
-    let limit = if args.name.is_some() { 0 } else { args.limit };
-    let changes = session.client.history(limit).await?;
-    let current = session.client.configuration().await?;
-    let names = session.client.account_names().await?;
-    let mut describer = DiffFormatter::new(&current);
-    changes.iter().for_each(|change| describer.add_names(&change.objects));
-    let name = args.name.as_deref().map(|name| describer.name(name));
-    let is_selected = |described: &ObjectDiff| {
-        name.is_none_or(|name| fold::equals(&described.name, name) || fold::equals(&described.group, name))
-    };
-    let mut views: Vec<ChangeView> = Vec::new();
-    for change in &changes {
-        let mut described = describer.describe(&change.objects);
-        described.retain(is_selected);
-        // Setting a property to its present value changes nothing.
-        if !described.is_empty() {
-            views.push(ChangeView::new(change, &described, &names));
-        }
-    }
-    let excess = if args.limit == 0 { 0 } else { views.len().saturating_sub(args.limit as usize) };
-    views.drain(..excess);
-    Ok(Outcome::list(views, render::history_page))
-}
-
 pub(super) async fn revert(session: &Session<'_>, args: Revert) -> Result<Outcome, Failure> {
     let number = match args.change {
         ChangeSelector::Number(number) => number,
@@ -127,16 +120,6 @@ pub(super) async fn revert(session: &Session<'_>, args: Revert) -> Result<Outcom
     }
     let client = session.client.clone().with_reason(&format!("reverts change {number}"));
     apply_source(&Session { client, output: session.output, global: session.global }, &source, false).await
-}
-
-/// Returns the number of the last change that `history` shows.
-async fn latest_change(session: &Session<'_>) -> Result<Option<u64>, Failure> {
-    let changes = session.client.history(0).await?;
-    let current = session.client.configuration().await?;
-    let mut describer = DiffFormatter::new(&current);
-    changes.iter().for_each(|change| describer.add_names(&change.objects));
-    let is_visible = |change: &&Change| !describer.describe(&change.objects).is_empty();
-    Ok(changes.iter().rev().find(is_visible).map(|change| change.number))
 }
 
 /// Returns the history by command, or request by request if `number` is one of a command's earlier requests. Programs
@@ -211,10 +194,9 @@ impl Source {
             Source::File { .. } => Vec::new(),
             Source::Change(number) => history_with(session, *number).await?,
         };
-        let current = session.client.configuration().await?;
+        let (current, desired) = with_configuration(session, self.names(), |hive| self.target(hive, &changes)).await?;
         let status = session.client.status().await?;
         let owner = NodeId(status.node_id);
-        let desired = self.target(&current, &changes)?;
         let live = LiveState::read(session, &desired).await?;
         let DesiredConfig { hive: target, positions, unpruned, warnings, .. } = desired;
         warnings.iter().for_each(|warning| session.output.warn(warning));
@@ -233,6 +215,12 @@ impl Source {
             positions,
             unpruned,
         })
+    }
+
+    /// Returns `None` if the whole configuration is needed.
+    fn names(&self) -> Option<Vec<String>> {
+        let Source::File { text, .. } = self else { return None };
+        config_file::names_in_file(text)
     }
 
     fn target(&self, current: &Hive, changes: &[Change]) -> Result<DesiredConfig, Failure> {
@@ -365,8 +353,9 @@ async fn finish(
     let mut outdated = BTreeSet::from_iter(view.to_restart.drain(..).chain(plan.live.outdated()));
     // A planned change has no entry in the history to name them.
     if session.global.plan {
-        let is_in_file = |group: &client::GroupView| plan.live.groups.contains(&group.id);
-        outdated.extend(session.client.groups().await?.into_iter().filter(is_in_file).flat_map(|it| it.to_restart));
+        let groups = current_views(session, plan.live.groups.iter().map(String::as_str)).await?;
+        let in_file = groups.into_values().filter(|group| plan.live.groups.contains(&group.id));
+        outdated.extend(in_file.flat_map(|group| group.to_restart));
     }
     let (to_restart, left): (Vec<_>, Vec<_>) = outdated.into_iter().partition(|_| restarts && !session.global.dry_run);
     let is_pending = !session.global.dry_run && plan.live.converge(session, &plan.changes, &to_restart).await?

@@ -120,7 +120,7 @@ async fn request_states(
     session: &Session<'_>,
     states: &BTreeMap<String, bool>,
 ) -> Result<(BTreeSet<String>, bool), Failure> {
-    let (mut started, mut pending) = (BTreeSet::new(), Vec::new());
+    let (mut started, mut starting, mut stopping) = (BTreeSet::new(), Vec::new(), Vec::new());
     for (name, online) in states {
         let before = session.client.group(name).await?;
         let reply = match online {
@@ -130,12 +130,17 @@ async fn request_states(
         };
         if reply == Reply::Pending {
             started.extend(online.then(|| before.id.clone()));
-            pending.push((before, if *online { GroupGoal::Online(None) } else { GroupGoal::Offline }));
+            if *online { &mut starting } else { &mut stopping }.push(before);
         }
     }
-    let is_pending = !pending.is_empty();
-    for (before, goal) in pending.into_iter().filter(|_| !session.global.no_wait) {
-        wait::group(session, before, &goal).await?;
+    let is_pending = !starting.is_empty() || !stopping.is_empty();
+    if !session.global.no_wait {
+        wait::groups(session, stopping, &GroupGoal::Offline).await?;
+        let running = wait::groups(session, starting, &GroupGoal::Online(None)).await?;
+        // A group that was deleted in the meantime fails the command.
+        for id in started.iter().filter(|id| !running.contains_key(*id)) {
+            session.client.group(id).await?;
+        }
     }
     Ok((started, is_pending))
 }

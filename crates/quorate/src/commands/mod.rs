@@ -5,6 +5,7 @@ mod access;
 mod configuration;
 mod db;
 mod db_batch;
+mod history;
 mod import;
 mod live_state;
 pub(crate) mod monitoring;
@@ -107,7 +108,7 @@ async fn dispatch(session: &Session<'_>, command: Command) -> Result<Outcome, Fa
         Command::Export(export) => configuration::export(session, export).await,
         Command::Apply(apply) => configuration::apply(session, apply).await,
         Command::Diff(diff) => configuration::diff(session, diff).await,
-        Command::History(history) => configuration::history(session, history).await,
+        Command::History(history) => history::run(session, history).await,
         Command::Revert(revert) => configuration::revert(session, revert).await,
         Command::Events(events) => monitoring::events::run(session, events).await,
         Command::Explain(args) => monitoring::explain::run(session, args).await,

@@ -89,7 +89,7 @@ async fn planned_changes(client: &Client, actual: &Client) -> Result<Vec<Changed
     // A change that somebody has really made in the meantime has a request.
     changes.retain(|change| change.request.is_none());
     let Some(change) = merge_changes(&changes) else { return Ok(Vec::new()) };
-    let configuration = client.configuration().await?;
+    let configuration = client.configuration_around(config_file::ids_in_changes(change.objects.iter())).await?;
     let mut formatter = DiffFormatter::new(&configuration);
     formatter.add_names(&change.objects);
     Ok(formatter.describe(&change.objects).iter().map(ChangedObjectView::from).collect())

@@ -71,3 +71,9 @@ export function table(label, rows, columns, none) {
         h('table', null, h('thead', null, h('tr', null, head)), h('tbody', null, body)),
     );
 }
+
+/** A longer list takes seconds to draw. */
+export const ROWS_MAX = 200;
+
+/** @param {unknown[]} rows */
+export const remainder = rows => rows.length > ROWS_MAX && hint(`and ${rows.length - ROWS_MAX} more`);

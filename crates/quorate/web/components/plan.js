@@ -2,9 +2,8 @@
 
 import { counted, duration, valueText } from '../format.js';
 import { h } from '../vendor/preact.js';
-import { hint, table } from './elements.js';
+import { ROWS_MAX, remainder, table } from './elements.js';
 
-const ROWS_MAX = 200;
 const ACCESS_LIST = 'Security Descriptor';
 /** @type {Record<string, string>} */
 const VERBS = { made: 'New', changed: 'Change to', deleted: 'Deletion of' };
@@ -45,9 +44,6 @@ function effects({ groups, notes, quorum_lost: isQuorumLost, duration_ms: durati
         remainder(groups),
     ];
 }
-
-/** @param {unknown[]} rows */
-const remainder = rows => rows.length > ROWS_MAX && hint(`and ${rows.length - ROWS_MAX} more`);
 
 /** @param {ChangedObjectView[]} objects */
 export function changeList(objects) {

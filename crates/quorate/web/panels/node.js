@@ -2,7 +2,7 @@
 
 import { useQuery } from '../api/query.js';
 import { action, actionBar } from '../components/actions.js';
-import { facts, section, table } from '../components/elements.js';
+import { facts, ROWS_MAX, remainder, section, table } from '../components/elements.js';
 import { whenLoaded } from '../components/messages.js';
 import { planSummary } from '../components/plan.js';
 import { Properties } from '../components/properties.js';
@@ -43,13 +43,15 @@ export function NodePanel({ name, tab }) {
                     section('Lease margin', h(TrendCharts, { measure: 'lease_margin_ms', ...object })),
             ],
             'if-it-fails': node.state !== 'Down' && (() => h(NodeLoss, object)),
-            groups: () =>
+            groups: () => [
                 table(
                     'Its groups',
-                    groups,
+                    groups.slice(0, ROWS_MAX),
                     { Group: it => panelLink('group', it.name, it.id), State: it => workloadBadge(it.state) },
                     'No groups.',
                 ),
+                remainder(groups),
+            ],
             properties: () => h(Properties, { kind: 'node', object }),
             events: () => h(ObjectEvents, { object: `node:${node.id}`, explained }),
         }),

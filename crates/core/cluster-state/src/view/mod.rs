@@ -13,6 +13,7 @@ pub mod properties;
 pub(crate) mod queries;
 pub mod quorum_votes;
 pub mod routes;
+mod selection;
 pub mod status_information;
 mod storage_in_use;
 

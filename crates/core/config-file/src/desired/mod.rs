@@ -406,8 +406,8 @@ impl Builder<'_> {
             }
             for id in gone {
                 if class == keys::GROUPS {
-                    let members = self.group_of.iter().filter(|(_, group)| **group == id).map(|(it, _)| it.clone());
-                    members.collect::<Vec<_>>().iter().for_each(|member| self.delete(keys::RESOURCES, member));
+                    let members = self.members_of(&join(class, &id));
+                    members.iter().for_each(|member| self.delete(keys::RESOURCES, member));
                 }
                 self.delete(class, &id);
             }

@@ -102,15 +102,13 @@ impl Builder<'_> {
     }
 
     pub(super) fn resource(&mut self, item: &FileObject<'_>) -> Result<(), ConfigFileError> {
-        let types: BTreeMap<_, _> = stored::objects(self.current, keys::RESOURCE_TYPES)
-            .map(|key| (fold::fold(key.name()), key.name()))
-            .collect();
-        let read = |text: &str| match types.get(&fold::fold(text)) {
-            Some(name) => Ok(Value::Sz((*name).to_owned())),
+        let current = self.current;
+        let read = |text: &str| match current.key(keys::RESOURCE_TYPES).and_then(|types| types.subkey(text)) {
+            Some(known) => Ok(Value::Sz(known.name().to_owned())),
             // The cluster registers an agent's resource type on first use.
             None if AgentName::is_agent_type(text) => Ok(Value::Sz(text.to_owned())),
             None => {
-                let near = near_name(text, types.values().copied());
+                let near = near_name(text, stored::objects(current, keys::RESOURCE_TYPES).map(|key| key.name()));
                 Err(UnknownType { expected: "a resource type", near: near.map(str::to_owned) })
             }
         };

@@ -50,7 +50,11 @@ fn properties_command(start: &Start) -> String {
 /// Returns the findings that follow from the configuration alone.
 pub fn of_cluster(state: &State) -> Vec<Finding> {
     let mut found = Vec::new();
-    let originals = state.resources_by_name().filter(|id| state.config().resources[id].copy_of.is_none());
+    let suspects = state.resources_near_text(|text| text == secret::MASK || secret::references(text).next().is_some());
+    let originals = state.resources_by_name().filter(|id| {
+        let resource = &state.config().resources[id];
+        resource.copy_of.is_none() && (suspects.contains(id) || AgentName::is_agent_type(&resource.type_name))
+    });
     for start in originals.filter_map(|id| state.next_start_spec(id)) {
         found.extend(secret_problem(state, &start).map(|problem| warning("", &start, problem)));
         if let Ok(Err(refused)) = AgentName::parse(&start.type_name).map(|agent| ocf::check_allowed(&agent)) {

@@ -5,7 +5,7 @@ use crate::finding::finding;
 use api::alert::Topic;
 use cluster_state::State;
 use cluster_state::config::ResourceConfig;
-use model::{NetInterfaceState, ResourceState, WallTime, shell_word};
+use model::{NetInterfaceState, ResourceId, ResourceState, WallTime, shell_word};
 use proto::client::Finding;
 use proto::client::Severity::Warning;
 use resource_schema::types::scheduled_task;
@@ -19,14 +19,17 @@ pub fn findings(state: &State, now: WallTime) -> Vec<Finding> {
     let mut found = interfaces(state);
     found.extend(failing_checks(state));
     found.extend(replica_problems(state));
-    let mut failures: BTreeMap<String, usize> = BTreeMap::new();
+    let mut failures: BTreeMap<ResourceId, usize> = BTreeMap::new();
     for event in state.events_after(0, usize::MAX) {
-        if event.wall.0 + FLAPPING_MINUTES * 60_000 > now.0 && topics_of(&event).contains(&Topic::ResourceFailed) {
-            *failures.entry(event.subject.id).or_default() += 1;
+        if event.wall.0 + FLAPPING_MINUTES * 60_000 > now.0
+            && topics_of(&event).contains(&Topic::ResourceFailed)
+            && let Ok(id) = event.subject.id.parse()
+        {
+            *failures.entry(id).or_default() += 1;
         }
     }
     for resource in state.config().resources.values() {
-        found.extend(of_resource(state, resource, failures.get(&resource.id.to_string()).copied().unwrap_or(0)));
+        found.extend(of_resource(state, resource, failures.get(&resource.id).copied().unwrap_or(0)));
     }
     if state.config().cluster.in_maintenance {
         let text = "the cluster is in maintenance mode: failed resources are not recovered";

@@ -14,7 +14,7 @@ use resource_schema::LEFTOVER;
 
 /// Returns the findings that every node can derive from the state.
 pub fn of_cluster(state: &State) -> Vec<Finding> {
-    let mut found = Vec::from_iter(of_groups(state, state.groups_by_name().map(|group| group.id)));
+    let mut found = Vec::from_iter(of_groups(state, state.config().groups.keys().copied()));
     for node in state.config().nodes.values() {
         let Some(runtime) = state.node_runtime(node.id) else { continue };
         if !has_effect(state) && state.power_agent_of(node.id).is_some_and(|agent| !state.is_proven_agent(agent)) {
@@ -56,11 +56,12 @@ pub fn of_this_node(state: &State, me: NodeId) -> Option<Finding> {
 /// Names those of the groups that would wait for an administrator after the loss of a node.
 pub fn of_groups(state: &State, groups: impl Iterator<Item = GroupId>) -> Option<Finding> {
     let config = state.config();
-    let groups =
+    let mut groups =
         Vec::from_iter(groups.filter(|id| state.needs_fencing(*id)).map(|id| config.groups[&id].name.as_str()));
     if groups.is_empty() || config.nodes.len() < 2 {
         return None;
     }
+    groups.sort_by_cached_key(|name| model::fold::fold(name));
     let nodes =
         Vec::from_iter(config.nodes.values().filter(|node| !state.is_fenced(node.id)).map(|it| it.name.as_str()));
     let has_effect = has_effect(state);

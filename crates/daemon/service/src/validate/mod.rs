@@ -43,6 +43,10 @@ const CACHE_TTL_MS: u64 = 60_000;
 /// show in `quorate status`.
 const REFRESH_WAIT: Duration = Duration::from_millis(1_200);
 
+/// Simulating the loss of each node takes about 0.2 ms for each group. In a larger cluster, a quick answer relies on the
+/// health faults that the leader derives from the same simulation.
+const SIMULATED_GROUPS_MAX: usize = 250;
+
 /// Another node's report about its machine, with timing.
 struct PeerReport {
     node: NodeId,
@@ -65,7 +69,9 @@ impl ClientApi {
             let text = "the first validation has not finished, so problems may be missing here";
             reply.findings.push(finding(Severity::Warning, "", "validation", text, "quorate validate"));
         }
-        self.with_losses(reply).await
+        let is_small = self.router.latest.get().state.config().groups.len() <= SIMULATED_GROUPS_MAX;
+        let reply = if is_small { self.with_losses(reply).await } else { reply };
+        self.with_current_findings(reply).await
     }
 
     /// Validates the cluster unless the cached result is younger than `max_age_ms`.
@@ -100,16 +106,21 @@ impl ClientApi {
         }
         self.last_validation.reply.send_replace(reply.clone());
         reply.findings.extend(agents);
-        self.with_losses(reply).await
+        self.with_current_findings(self.with_losses(reply).await).await
     }
 
-    /// Adds findings on what is degraded and what the loss of a node would stop. These are never cached, because
-    /// they change while a result is reused.
+    /// Adds what the loss of a node would stop.
     async fn with_losses(&self, mut reply: ValidateReply) -> ValidateReply {
         let published = self.router.latest.get();
-        reply.findings.retain(|finding| !heartbeats::is_outdated(finding, &published.state));
         let losses = self.foresight.losses(&published).await;
         reply.findings.extend(planner::findings(&published.state, &losses));
+        reply
+    }
+
+    /// Adds the findings that are never cached, because they change while a result is reused.
+    async fn with_current_findings(&self, mut reply: ValidateReply) -> ValidateReply {
+        let published = self.router.latest.get();
+        reply.findings.retain(|finding| !heartbeats::is_outdated(finding, &published.state));
         reply.findings.extend(fencing::of_cluster(&published.state));
         reply.findings.extend(degraded::findings(&published.state, wall_time()));
         reply.findings.extend(leader::of_cluster(self, &published).await);

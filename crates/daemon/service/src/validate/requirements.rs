@@ -4,7 +4,6 @@ use crate::finding::finding;
 use crate::runtime::display::node_name;
 use crate::system::subprocess::program;
 use cluster_state::State;
-use cluster_state::config::ResourceConfig;
 use model::{GroupId, NodeId, ResourceId, shell_word};
 use os::ProgramError;
 use proto::client::Finding;
@@ -92,11 +91,12 @@ fn needed_on(state: &State, node: NodeId) -> BTreeMap<String, String> {
 
 /// Returns the requirements of a group's resources as `KIND NAME`, without what the group brings along.
 pub(crate) fn needed_by(state: &State, group: GroupId) -> Vec<(ResourceId, String)> {
-    let resources = || state.config().groups[&group].resources.iter().map(|id| &state.config().resources[id]);
-    let provided: Vec<String> = resources().flat_map(|resource| provided_paths(state, resource)).collect();
+    let starts =
+        Vec::from_iter(state.config().groups[&group].resources.iter().filter_map(|id| state.next_start_spec(*id)));
+    let provided: Vec<String> = starts.iter().flat_map(provided_paths).collect();
     let is_provided = |it: &Requirement| provided.iter().any(|path| std::path::Path::new(&it.name).starts_with(path));
     let mut needed = Vec::new();
-    for mut start in resources().filter_map(|resource| state.next_start_spec(resource.id)) {
+    for mut start in starts {
         crate::storage_in_use::use_current_images(&mut start);
         let own = requirements(&start).into_iter().filter(|it| !is_provided(it));
         needed.extend(own.map(|Requirement { kind, name }| (start.resource, format!("{kind} {name}"))));
@@ -105,11 +105,10 @@ pub(crate) fn needed_by(state: &State, group: GroupId) -> Vec<(ResourceId, Strin
 }
 
 /// Returns the mount points and the checkpoints of a resource, which exist only on the owner of its group.
-fn provided_paths(state: &State, resource: &ResourceConfig) -> Vec<String> {
-    let Some(start) = state.next_start_spec(resource.id) else { return Vec::new() };
+fn provided_paths(start: &resource_schema::Start) -> Vec<String> {
     let mounts = [resource_schema::MOUNT_POINTS, "directory"].into_iter().flat_map(|name| start.list(name));
     let points = mounts.filter_map(|mount| Some(mount[mount.find('/')?..].to_owned()));
-    points.chain(state.checkpoint_paths(resource.id)).collect()
+    points.chain(start.checkpoints.iter().map(|file| file.path.clone())).collect()
 }
 
 #[cfg(test)]

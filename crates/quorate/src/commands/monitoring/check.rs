@@ -75,7 +75,7 @@ async fn check_cluster(client: &Client) -> Result<CheckView, Refusal> {
 fn evaluate_cluster(service: StatusView, overview: Overview) -> CheckView {
     let is_up = |node: &&client::NodeView| matches!(node.state(), NodeState::Up | NodeState::Paused);
     let (nodes, up) = (overview.nodes.len(), overview.nodes.iter().filter(is_up).count());
-    let online = overview.groups.iter().filter(|group| group.state() == GroupState::Online).count();
+    let online = overview.assessment.groups_online as usize;
     let freshness = overview.assessment.freshness();
     let view = OverviewView::new(service, overview);
     let of_kind = |kind| view.problems.iter().filter(move |problem| problem.kind == kind);
@@ -219,8 +219,9 @@ mod tests {
     fn cluster_status_is_the_worst_of_its_parts() {
         let checked = |last: &str, freshness, problems: &[[&str; 3]]| {
             let nodes = vec![node("n1", "Up"), node("n2", "Paused"), node("n3", last)];
-            let (groups, assessment) = (vec![group("Web", "Online", 1)], assessed(freshness, problems));
-            let view = evaluate_cluster(service(), Overview { nodes, groups, assessment, ..Overview::default() });
+            let mut assessment = assessed(freshness, problems);
+            assessment.groups_online = 1;
+            let view = evaluate_cluster(service(), Overview { nodes, assessment, ..Overview::default() });
             view.with_thresholds(&[], &[]).map(|view| (view.status, view.text)).expect("no limits")
         };
         let healthy = "cluster C has quorum; nodes up: 3 of 3, groups online: 1";

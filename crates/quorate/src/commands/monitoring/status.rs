@@ -40,8 +40,6 @@ pub(crate) async fn fetch_status(client: &Client) -> Result<(StatusView, Overvie
         assessment,
         cluster: client.cluster().await?,
         nodes: client.nodes().await?,
-        groups: client.groups().await?,
-        resources: client.resources().await?,
         replicas: client.replicas().await?,
     };
     Ok((client.status().await?.into(), overview))

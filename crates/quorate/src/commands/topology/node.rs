@@ -109,8 +109,8 @@ async fn resume(session: &Session<'_>, node: &str, failback: Failback) -> Result
         Failback::Policy => ResumeFailback::Policy,
     };
     let name = session.client.node(node).await?.name;
-    let mut returning = session.client.groups().await?;
-    returning.retain(|group| failback == ResumeFailback::Immediate && group.drained_from == name && is_running(group));
+    let mut returning = if failback == ResumeFailback::Immediate { session.client.groups().await? } else { Vec::new() };
+    returning.retain(|group| group.drained_from == name && is_running(group));
     session.client.resume_node_with(node, failback).await?;
     if !session.global.no_wait {
         wait_for_queued_moves(session, &returning).await?;

@@ -30,12 +30,13 @@ pub(super) async fn run(
     if session.global.no_wait && !pending.is_empty() {
         return Ok(Outcome::done(Reply::Pending, goal.progress_message(&format!("{} groups", groups.len()))));
     }
+    let waited = groups.iter().filter(|group| pending.contains(&group.id)).cloned().collect();
+    let mut reached = wait::groups(session, waited, &goal).await?;
     let mut views = Vec::new();
     for group in groups {
-        let after = if pending.contains(&group.id) {
-            wait::group(session, group, &goal).await?
-        } else {
-            session.client.group(&group.id).await?
+        let after = match reached.remove(&group.id) {
+            Some(after) => after,
+            None => session.client.group(&group.id).await?,
         };
         views.push(GroupView::from(after));
     }

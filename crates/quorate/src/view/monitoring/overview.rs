@@ -13,8 +13,6 @@ pub(crate) struct Overview {
     pub(crate) assessment: wire::Assessment,
     pub(crate) cluster: wire::ClusterView,
     pub(crate) nodes: Vec<wire::NodeView>,
-    pub(crate) groups: Vec<wire::GroupView>,
-    pub(crate) resources: Vec<wire::ResourceView>,
     pub(crate) replicas: Vec<wire::ReplicaView>,
 }
 
@@ -113,8 +111,8 @@ impl Problem {
 
 fn held(overview: &Overview) -> Vec<Held> {
     let nodes = overview.nodes.iter().filter_map(Held::of_node);
-    let groups = overview.groups.iter().filter_map(Held::of_group);
-    let resources = overview.resources.iter().filter(|resource| resource.maintenance);
+    let groups = overview.assessment.locked_groups.iter().filter_map(Held::of_group);
+    let resources = overview.assessment.resources_in_maintenance.iter();
     let resources = resources.map(|it| Held::new("resource", &it.name, "in maintenance mode", &it.maintenance_since));
     nodes.chain(groups).chain(resources).collect()
 }

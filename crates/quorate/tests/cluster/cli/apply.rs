@@ -1,6 +1,7 @@
 //! Tests configuration files from the command line: `diff`, `apply`, `export`, `history` and `revert`.
 
-use crate::support::{DevCluster, stderr, stdout};
+use crate::support::shell::Shell;
+use crate::support::{DevCluster, bootstrap, stderr, stdout};
 use serde_json::{Value as Json, json};
 use std::path::Path;
 
@@ -86,4 +87,23 @@ fn invalid_file_is_refused_with_line_number() {
     }
     assert_eq!(stdout(&dev.run(&["export"])), before);
     assert!(stdout(&dev.run(&["apply", "--schema"])).contains("json-schema.org"));
+}
+
+#[test]
+fn commands_about_one_group_know_the_others_that_matter() {
+    let dir = tempfile::tempdir().unwrap();
+    let services = bootstrap(dir.path(), 1);
+    let sh = Shell(&services);
+    sh.ok("for g in Web Cache Store Mail; do app $g 'sleep 1000'; done; quorate group depend Web --on [Cache]");
+    sh.ok("quorate group-set create Front; quorate group-set add Front Mail");
+    sh.prints("quorate export Web", "Cache");
+    sh.prints("quorate export Front", "Mail");
+    sh.fails("quorate export Wbe", "quorate export Web");
+    let file = |web: &str| format!("echo '{{apiVersion: quorate/v1, groups: {{web: {web}}}}}' >file");
+    sh.fails(&format!("{}; quorate diff file", file("{dependsOn: [Stroe]}")), "did you mean \"Store\"");
+    sh.prints(&format!("{}; quorate apply file", file("{dependsOn: [Store], resources: {Mail-app: {}}}")), "Cache");
+    assert_eq!(sh.json("quorate resource show Mail-app")["group"], "Web");
+    sh.ok("quorate diff file; quorate group delete Cache --force");
+    sh.prints("quorate history Web", "Cache");
+    sh.prints_no("quorate history Store", "Mail");
 }

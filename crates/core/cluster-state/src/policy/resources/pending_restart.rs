@@ -56,11 +56,11 @@ impl State {
 
     /// Returns the resources whose properties refer to a secret.
     pub fn users_of_secret(&self, name: &str) -> Vec<ResourceId> {
+        let names_it = |text: &str| secret::references(text).any(|used| equals(used, name));
         let refers = |id: &ResourceId| {
             let properties = self.next_start_spec(*id).map(|start| start.properties).unwrap_or_default();
-            let texts = properties.iter().flat_map(|(_, value)| value.texts());
-            texts.flat_map(|text| secret::references(text)).any(|used| equals(used, name))
+            properties.iter().flat_map(|(_, value)| value.texts()).any(|text| names_it(text))
         };
-        self.config.resources.keys().copied().filter(refers).collect()
+        self.resources_near_text(names_it).into_iter().filter(refers).collect()
     }
 }

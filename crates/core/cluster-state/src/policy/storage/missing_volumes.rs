@@ -5,6 +5,7 @@ use crate::apply::Apply;
 use crate::outcome::{Level, Reply};
 use crate::policy::events::{name_of_group, name_of_node};
 use crate::state::State;
+use model::group_type::SHARED_VOLUME;
 use model::{GroupId, Incarnation, Message, NodeId, Refused, ResourceId, message};
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -65,8 +66,9 @@ impl State {
 
     /// Returns the nodes on which the group's shared volume is unavailable, each with the reason.
     pub fn nodes_without_volume(&self, group: GroupId) -> Vec<(NodeId, &str)> {
-        let disks = || self.config.groups.get(&group).into_iter().flat_map(|group| group.resources.iter());
-        let shared = || disks().filter(|disk| self.is_shared_volume(**disk));
+        let resources =
+            self.config.groups.get(&group).filter(|it| it.group_type == SHARED_VOLUME).map(|it| &it.resources);
+        let shared = || resources.into_iter().flatten().filter(|disk| self.is_shared_volume(**disk));
         let missing = self.runtime.nodes.iter().flat_map(|(id, node)| {
             shared().filter_map(move |disk| Some((*id, node.missing_volumes.get(disk)?.as_str())))
         });

@@ -6,9 +6,12 @@ use crate::assessment::problems::{Observed, assess};
 use crate::finding::finding;
 use crate::router::shutting_down;
 use crate::runtime::published_state::PublishedState;
-use model::{GroupId, Refusal, Win32Code};
+use cluster_state::State;
+use cluster_state::config::GroupConfig;
+use model::fold::fold;
+use model::{GroupId, GroupState, Refusal, Win32Code};
 use proto::client::query_reply::Result as Found;
-use proto::client::{AssessmentQuery, Consistency, Finding, Freshness, QueryReply, Severity};
+use proto::client::{Assessment, AssessmentQuery, Consistency, Finding, Freshness, QueryReply, Severity};
 use std::sync::Arc;
 use std::time::Duration;
 use tokio::task::spawn_blocking;
@@ -28,7 +31,10 @@ pub async fn answer(api: &ClientApi, query: AssessmentQuery, consistency: Consis
     };
     let api = api.clone();
     let build = move || {
-        let assessment = assess(Observed { findings, ..observe(&api, &published, freshness, &query) });
+        let mut assessment = assess(Observed { findings, ..observe(&api, &published, freshness, &query) });
+        if !query.brief {
+            add_summary(&published.state, &mut assessment);
+        }
         super::reply(&published, freshness, Ok(Found::Assessment(assessment)))
     };
     spawn_blocking(build).await.map_err(|_| shutting_down())
@@ -56,7 +62,7 @@ fn observe(api: &ClientApi, published: &PublishedState, freshness: Freshness, qu
     let (state, config, local) = (&published.state, published.state.config(), api.local_info(freshness));
     let ids: Vec<GroupId> = match query.brief {
         true => query.groups.iter().filter_map(|group| state.resolve_group(group).ok()).collect(),
-        false => state.groups_by_name().map(|group| group.id).collect(),
+        false => ids_by_name(state, |group| views::has_problem(state, group)),
     };
     // Finding the causes takes a pass over all events.
     let causes = std::cell::LazyCell::new(|| state.group_causes(ids.first().copied().filter(|_| ids.len() == 1)));
@@ -69,6 +75,25 @@ fn observe(api: &ClientApi, published: &PublishedState, freshness: Freshness, qu
         faults: state.health_faults(),
         findings: Vec::new(),
     }
+}
+
+fn add_summary(state: &State, assessment: &mut Assessment) {
+    let config = state.config();
+    let online = config.groups.keys().filter(|id| state.group_state(**id) == GroupState::Online);
+    assessment.groups_online = online.count() as u32;
+    let causes = std::cell::LazyCell::new(|| state.group_causes(None));
+    let locked = ids_by_name(state, |group| state.is_locked(group.id));
+    assessment.locked_groups = locked.iter().map(|id| views::group(state, &config.groups[id], &causes)).collect();
+    let in_maintenance = config.resources.values().filter(|resource| resource.in_maintenance);
+    assessment.resources_in_maintenance = in_maintenance.map(|resource| views::resource(state, resource)).collect();
+    assessment.resources_in_maintenance.sort_by_cached_key(|resource| (fold(&resource.group), fold(&resource.name)));
+}
+
+/// Searches in the order of the ids, in which each lookup finds the memory of the one before in the cache.
+fn ids_by_name(state: &State, is_wanted: impl Fn(&GroupConfig) -> bool) -> Vec<GroupId> {
+    let mut groups = Vec::from_iter(state.config().groups.values().filter(|group| is_wanted(group)));
+    groups.sort_by_cached_key(|group| fold(&group.name));
+    groups.into_iter().map(|group| group.id).collect()
 }
 
 /// A validation that times out is only a warning: a slow agent or disk is no outage, and a node that hangs is a problem

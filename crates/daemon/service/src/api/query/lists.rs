@@ -5,12 +5,15 @@ use crate::api::views;
 use crate::api::views::placement;
 use crate::runtime::display::rfc3339;
 use crate::runtime::published_state::PublishedState;
+use api::history::Change;
+use api::keys;
 use cluster_state::State;
 use model::hive::{Key, join};
 use model::{GroupId, ResourceId, fold};
 use proto::client as wire;
 use proto::history::change_to_wire;
 use proto::key_pages::{into_pages, join_pages};
+use std::collections::BTreeSet;
 use wire::query_reply::Result as Found;
 
 pub fn nodes(nodes: Vec<wire::NodeView>) -> ChunkedList {
@@ -63,20 +66,40 @@ pub fn affinity_rules(state: &State) -> ChunkedList {
     ChunkedList::new(rules, to_view, wrap_affinity_rules)
 }
 
-/// Lists a subtree of the hive in pre-order. If `only` is not empty, it selects the direct subkeys of `top` to include.
-pub fn key_tree(top: &Key, path: String, depth: u32, only: &[String]) -> ChunkedList {
+/// Lists a subtree of the hive in pre-order.
+pub fn key_tree(state: &State, top: &Key, query: wire::KeyTreeQuery) -> ChunkedList {
+    let wire::KeyTreeQuery { path, depth, only, around } = query;
+    let groups = around.filter(|_| path.is_empty() && depth > 1).map(|around| state.groups_around(&around.names));
     let mut paths = vec![path.clone()];
     if only.is_empty() {
         add_paths_below(top, depth, &mut paths);
     }
     for subkey in top.subkeys().filter(|key| depth > 0 && only.iter().any(|name| fold::equals(name, key.name()))) {
-        paths.push(join(&path, subkey.name()));
-        add_paths_below(subkey, depth - 1, &mut paths);
+        let Some(ids) = groups.as_ref().and_then(|groups| ids_in_class(state, groups, subkey.name())) else {
+            paths.push(join(&path, subkey.name()));
+            add_paths_below(subkey, depth - 1, &mut paths);
+            continue;
+        };
+        // The key of the class is left out, because it names all of its objects.
+        for object in ids.iter().filter_map(|id| subkey.subkey(id)) {
+            paths.push(join(subkey.name(), object.name()));
+            add_paths_below(object, depth - 2, &mut paths);
+        }
     }
     let to_views = |published: &PublishedState, path: String| {
         published.state.hive().key(&path).map(|key| into_pages(key_view(path, key))).unwrap_or_default()
     };
     ChunkedList::new(paths, to_views, |keys| Found::KeyTree(wire::KeyViews { keys }))
+}
+
+/// Returns `None` for a class that is listed whole.
+fn ids_in_class(state: &State, groups: &BTreeSet<GroupId>, class: &str) -> Option<BTreeSet<String>> {
+    let resources = groups.iter().flat_map(|id| &state.config().groups[id].resources);
+    match class {
+        keys::GROUPS => Some(groups.iter().map(ToString::to_string).collect()),
+        keys::RESOURCES => Some(resources.map(ToString::to_string).collect()),
+        _ => None,
+    }
 }
 
 /// Lists one key, with its security descriptors.
@@ -106,12 +129,20 @@ fn add_paths_below(key: &Key, depth: u32, paths: &mut Vec<String>) {
     }
 }
 
-/// Lists the newest `limit` configuration changes after number `after`; all of them if `limit` is 0.
-pub fn changes(state: &State, after: u64, limit: u32) -> ChunkedList {
+pub fn changes(state: &State, wire::ChangesQuery { after, limit, name }: wire::ChangesQuery) -> ChunkedList {
     let later = state.history().changes().iter().filter(|change| change.number > after);
     let changes: Vec<_> = later.cloned().collect();
     let surplus = if limit == 0 { 0 } else { changes.len().saturating_sub(limit as usize) };
-    let to_view = |_: &PublishedState, change: std::sync::Arc<_>| Some(change_to_wire(&change));
+    let paths = name.map(|name| {
+        let objects = changes.iter().flat_map(|change| &change.objects);
+        let named = objects.filter(|it| fold::equals(&it.name, &name) || fold::equals(&it.group, &name));
+        BTreeSet::from_iter(named.map(|object| object.path.clone()))
+    });
+    let to_view = move |_: &PublishedState, change: std::sync::Arc<Change>| {
+        let Some(paths) = &paths else { return Some(change_to_wire(&change)) };
+        let objects = change.objects.iter().filter(|object| paths.contains(&object.path));
+        Some(change_to_wire(&change.with_objects(objects.cloned().collect())))
+    };
     ChunkedList::new(changes.into_iter().skip(surplus).collect(), to_view, |changes| {
         Found::Changes(wire::ChangeViews { changes })
     })

@@ -67,9 +67,9 @@ pub fn start(published: &PublishedState, query: Option<Query>, local: &LocalInfo
         }
         Query::KeyTree(request) => {
             let top = state.hive().key(&request.path).ok_or_else(|| key_not_found(&request.path))?;
-            lists::key_tree(top, request.path, request.depth, &request.only)
+            lists::key_tree(state, top, request)
         }
-        Query::Changes(request) => lists::changes(state, request.after, request.limit),
+        Query::Changes(request) => lists::changes(state, request),
         other => evaluate_single(published, other, local)?.into(),
     })
 }

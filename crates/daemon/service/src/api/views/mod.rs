@@ -112,7 +112,7 @@ pub fn group(state: &State, group: &GroupConfig, causes: &GroupCauses) -> wire::
     let runtime = state.group_runtime(group.id);
     let (owner, config) = (runtime.map(|runtime| runtime.owner), state.config());
     let outage = outage(state, group);
-    let unwell = outage.is_some() || group.resources.iter().any(|resource| is_unhealthy(state, *resource));
+    let unwell = outage.is_some() || has_unhealthy_resource(state, group);
     wire::GroupView {
         id: group.id.to_string(),
         name: group.name.clone(),
@@ -163,6 +163,14 @@ pub fn group(state: &State, group: &GroupConfig, causes: &GroupCauses) -> wire::
     }
 }
 
+/// Returns whether the assessment needs the view of a group.
+pub fn has_problem(state: &State, group: &GroupConfig) -> bool {
+    has_unhealthy_resource(state, group)
+        || outage(state, group).is_some()
+        || state.group_state(group.id) == model::GroupState::Failed
+        || !state.nodes_without_volume(group.id).is_empty()
+}
+
 /// Returns why a group does not serve its clients, although its resources are online.
 fn outage(state: &State, group: &GroupConfig) -> Option<String> {
     let of_data = group.resources.iter().find_map(|id| {
@@ -190,8 +198,9 @@ fn needs_restart(state: &State, id: ResourceId) -> bool {
     copies.chain([id]).filter(is_started).any(|id| state.runs_outdated(id))
 }
 
-fn is_unhealthy(state: &State, resource: ResourceId) -> bool {
-    state.resource_runtime(resource).is_some_and(|found| found.state.is_unwell(state.expected_online(resource)))
+fn has_unhealthy_resource(state: &State, group: &GroupConfig) -> bool {
+    let is_unhealthy = |id| state.resource_runtime(id).is_some_and(|it| it.state.is_unwell(state.expected_online(id)));
+    group.resources.iter().copied().any(is_unhealthy)
 }
 
 pub fn group_set(state: &State, set: &GroupSetConfig) -> wire::GroupSetView {
