@@ -36,13 +36,9 @@ pub(crate) async fn fetch_status(client: &Client) -> Result<(StatusView, Overvie
     let assessment = client.assessment().await?;
     // The node's state is at least as new as the assessment by now.
     let client = client.clone().with_consistency(Consistency::Local);
-    let overview = Overview {
-        assessment,
-        cluster: client.cluster().await?,
-        nodes: client.nodes().await?,
-        replicas: client.replicas().await?,
-    };
-    Ok((client.status().await?.into(), overview))
+    let (cluster, nodes, replicas, status) =
+        tokio::try_join!(client.cluster(), client.nodes(), client.replicas(), client.status())?;
+    Ok((status.into(), Overview { assessment, cluster, nodes, replicas }))
 }
 
 /// Prints the problems that may soon cause an outage.

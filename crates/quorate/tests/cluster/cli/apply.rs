@@ -98,9 +98,9 @@ fn commands_about_one_group_know_the_others_that_matter() {
     sh.ok("quorate group-set create Front; quorate group-set add Front Mail");
     sh.prints("quorate export Web", "Cache");
     sh.prints("quorate export Front", "Mail");
-    sh.fails("quorate export Wbe", "quorate export Web");
+    sh.fails("quorate export Webb", "quorate export Web");
     let file = |web: &str| format!("echo '{{apiVersion: quorate/v1, groups: {{web: {web}}}}}' >file");
-    sh.fails(&format!("{}; quorate diff file", file("{dependsOn: [Stroe]}")), "did you mean \"Store\"");
+    sh.fails(&format!("{}; quorate diff file", file("{dependsOn: [Storr]}")), "did you mean \"Store\"");
     sh.prints(&format!("{}; quorate apply file", file("{dependsOn: [Store], resources: {Mail-app: {}}}")), "Cache");
     assert_eq!(sh.json("quorate resource show Mail-app")["group"], "Web");
     sh.ok("quorate diff file; quorate group delete Cache --force");

@@ -59,6 +59,6 @@ fn applications_may_use_huge_pages() {
     let services = bootstrap(dir.path(), 1);
     let sh = Shell(&services);
     sh.ok("app G 'grep THP_enabled /proc/self/status >theirs; exec sleep 1000'; quorate group online G");
-    sh.eventually("grep THP_enabled /proc/self/status | cmp - theirs");
+    sh.eventually("grep THP_enabled /proc/1/status | cmp - theirs");
     sh.prints_no(&format!("grep THP_enabled /proc/{}/status", sh.json("quorate node status")["pid"]), "1");
 }

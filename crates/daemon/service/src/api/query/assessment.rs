@@ -7,11 +7,10 @@ use crate::finding::finding;
 use crate::router::shutting_down;
 use crate::runtime::published_state::PublishedState;
 use cluster_state::State;
-use cluster_state::config::GroupConfig;
 use model::fold::fold;
 use model::{GroupId, GroupState, Refusal, Win32Code};
 use proto::client::query_reply::Result as Found;
-use proto::client::{Assessment, AssessmentQuery, Consistency, Finding, Freshness, QueryReply, Severity};
+use proto::client::{AssessmentQuery, Consistency, Finding, Freshness, GroupView, QueryReply, ResourceView, Severity};
 use std::sync::Arc;
 use std::time::Duration;
 use tokio::task::spawn_blocking;
@@ -22,22 +21,55 @@ const VALIDATION_TIMEOUT: Duration = Duration::from_secs(2);
 
 pub async fn answer(api: &ClientApi, query: AssessmentQuery, consistency: Consistency) -> Result<QueryReply, Refusal> {
     let (published, freshness) = read(api, consistency).await?;
+    let state = published.state.clone();
     // The findings come after the state, so that they cover a node that has just returned.
-    let findings = if query.brief {
-        let groups = query.groups.iter().filter_map(|group| published.state.resolve_group(group).ok());
-        Vec::from_iter(crate::validate::fencing::of_groups(&published.state, groups))
+    let (findings, survey) = if query.brief {
+        let groups = Vec::from_iter(query.groups.iter().filter_map(|group| state.resolve_group(group).ok()));
+        let findings = Vec::from_iter(crate::validate::fencing::of_groups(&state, groups.iter().copied()));
+        (findings, Survey { to_assess: groups, ..Survey::default() })
     } else {
-        Box::pin(recent_findings(api)).await
+        let survey = spawn_blocking(move || Survey::of(&state));
+        (Box::pin(recent_findings(api)).await, survey.await.map_err(|_| shutting_down())?)
     };
     let api = api.clone();
     let build = move || {
-        let mut assessment = assess(Observed { findings, ..observe(&api, &published, freshness, &query) });
-        if !query.brief {
-            add_summary(&published.state, &mut assessment);
-        }
+        let mut assessment = assess(Observed { findings, ..observe(&api, &published, freshness, &survey.to_assess) });
+        assessment.groups_online = survey.groups_online;
+        assessment.locked_groups = group_views(&published.state, &survey.locked);
+        assessment.resources_in_maintenance = survey.in_maintenance;
         super::reply(&published, freshness, Ok(Found::Assessment(assessment)))
     };
     spawn_blocking(build).await.map_err(|_| shutting_down())
+}
+
+/// What one pass over all groups finds. Views are built only of those that stand out.
+#[derive(Default)]
+struct Survey {
+    to_assess: Vec<GroupId>,
+    locked: Vec<GroupId>,
+    groups_online: u32,
+    in_maintenance: Vec<ResourceView>,
+}
+
+impl Survey {
+    fn of(state: &State) -> Survey {
+        let (config, mut survey) = (state.config(), Survey::default());
+        for group in config.groups.values() {
+            let now = state.group_state(group.id);
+            survey.groups_online += u32::from(now == GroupState::Online);
+            survey
+                .to_assess
+                .extend((now == GroupState::Failed || views::is_impaired(state, group)).then_some(group.id));
+            survey.locked.extend(state.is_locked(group.id).then_some(group.id));
+        }
+        for groups in [&mut survey.to_assess, &mut survey.locked] {
+            groups.sort_by_cached_key(|id| fold(&config.groups[id].name));
+        }
+        let in_maintenance = config.resources.values().filter(|resource| resource.in_maintenance);
+        survey.in_maintenance.extend(in_maintenance.map(|resource| views::resource(state, resource)));
+        survey.in_maintenance.sort_by_cached_key(|resource| (fold(&resource.group), fold(&resource.name)));
+        survey
+    }
 }
 
 /// Falls back to the applied state if there is no quorum.
@@ -58,42 +90,23 @@ async fn read(api: &ClientApi, consistency: Consistency) -> Result<(Arc<Publishe
     }
 }
 
-fn observe(api: &ClientApi, published: &PublishedState, freshness: Freshness, query: &AssessmentQuery) -> Observed {
+fn observe(api: &ClientApi, published: &PublishedState, freshness: Freshness, groups: &[GroupId]) -> Observed {
     let (state, config, local) = (&published.state, published.state.config(), api.local_info(freshness));
-    let ids: Vec<GroupId> = match query.brief {
-        true => query.groups.iter().filter_map(|group| state.resolve_group(group).ok()).collect(),
-        false => ids_by_name(state, |group| views::has_problem(state, group)),
-    };
-    // Finding the causes takes a pass over all events.
-    let causes = std::cell::LazyCell::new(|| state.group_causes(ids.first().copied().filter(|_| ids.len() == 1)));
     Observed {
         freshness,
         level: state.version().level,
         nodes: config.nodes.keys().map(|id| views::node(published, *id, &local)).collect(),
-        groups: ids.iter().filter_map(|id| Some(views::group(state, config.groups.get(id)?, &causes))).collect(),
+        groups: group_views(state, groups),
         rules: config.affinity_rules.values().map(|rule| placement::affinity_rule(state, rule)).collect(),
         faults: state.health_faults(),
         findings: Vec::new(),
     }
 }
 
-fn add_summary(state: &State, assessment: &mut Assessment) {
-    let config = state.config();
-    let online = config.groups.keys().filter(|id| state.group_state(**id) == GroupState::Online);
-    assessment.groups_online = online.count() as u32;
-    let causes = std::cell::LazyCell::new(|| state.group_causes(None));
-    let locked = ids_by_name(state, |group| state.is_locked(group.id));
-    assessment.locked_groups = locked.iter().map(|id| views::group(state, &config.groups[id], &causes)).collect();
-    let in_maintenance = config.resources.values().filter(|resource| resource.in_maintenance);
-    assessment.resources_in_maintenance = in_maintenance.map(|resource| views::resource(state, resource)).collect();
-    assessment.resources_in_maintenance.sort_by_cached_key(|resource| (fold(&resource.group), fold(&resource.name)));
-}
-
-/// Searches in the order of the ids, in which each lookup finds the memory of the one before in the cache.
-fn ids_by_name(state: &State, is_wanted: impl Fn(&GroupConfig) -> bool) -> Vec<GroupId> {
-    let mut groups = Vec::from_iter(state.config().groups.values().filter(|group| is_wanted(group)));
-    groups.sort_by_cached_key(|group| fold(&group.name));
-    groups.into_iter().map(|group| group.id).collect()
+fn group_views(state: &State, ids: &[GroupId]) -> Vec<GroupView> {
+    // Finding the causes takes a pass over all events.
+    let causes = std::cell::LazyCell::new(|| state.group_causes(ids.first().copied().filter(|_| ids.len() == 1)));
+    ids.iter().map(|id| views::group(state, &state.config().groups[id], &causes)).collect()
 }
 
 /// A validation that times out is only a warning: a slow agent or disk is no outage, and a node that hangs is a problem

@@ -75,19 +75,20 @@ pub fn key_tree(state: &State, top: &Key, query: wire::KeyTreeQuery) -> ChunkedL
         add_paths_below(top, depth, &mut paths);
     }
     for subkey in top.subkeys().filter(|key| depth > 0 && only.iter().any(|name| fold::equals(name, key.name()))) {
+        paths.push(join(&path, subkey.name()));
         let Some(ids) = groups.as_ref().and_then(|groups| ids_in_class(state, groups, subkey.name())) else {
-            paths.push(join(&path, subkey.name()));
             add_paths_below(subkey, depth - 1, &mut paths);
             continue;
         };
-        // The key of the class is left out, because it names all of its objects.
         for object in ids.iter().filter_map(|id| subkey.subkey(id)) {
             paths.push(join(subkey.name(), object.name()));
             add_paths_below(object, depth - 2, &mut paths);
         }
     }
-    let to_views = |published: &PublishedState, path: String| {
-        published.state.hive().key(&path).map(|key| into_pages(key_view(path, key))).unwrap_or_default()
+    // A class would name all of its objects.
+    let to_view = if groups.is_some() { values_view } else { key_view };
+    let to_views = move |published: &PublishedState, path: String| {
+        published.state.hive().key(&path).map(|key| into_pages(to_view(path, key))).unwrap_or_default()
     };
     ChunkedList::new(paths, to_views, |keys| Found::KeyTree(wire::KeyViews { keys }))
 }
@@ -110,8 +111,11 @@ pub fn key(state: &State, path: &str, key: &Key) -> ChunkedList {
 }
 
 fn key_view(path: String, key: &Key) -> wire::KeyView {
+    wire::KeyView { keys: key.subkeys().map(|subkey| subkey.name().to_owned()).collect(), ..values_view(path, key) }
+}
+
+fn values_view(path: String, key: &Key) -> wire::KeyView {
     wire::KeyView {
-        keys: key.subkeys().map(|subkey| subkey.name().to_owned()).collect(),
         values: key.values().map(|(name, value)| super::value_view(name, value)).collect(),
         last_write: rfc3339(key.last_write()),
         path,

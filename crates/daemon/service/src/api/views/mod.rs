@@ -163,11 +163,10 @@ pub fn group(state: &State, group: &GroupConfig, causes: &GroupCauses) -> wire::
     }
 }
 
-/// Returns whether the assessment needs the view of a group.
-pub fn has_problem(state: &State, group: &GroupConfig) -> bool {
+/// Returns whether the view of a group would be `unwell`, or name a node without its volume.
+pub fn is_impaired(state: &State, group: &GroupConfig) -> bool {
     has_unhealthy_resource(state, group)
         || outage(state, group).is_some()
-        || state.group_state(group.id) == model::GroupState::Failed
         || !state.nodes_without_volume(group.id).is_empty()
 }
 
