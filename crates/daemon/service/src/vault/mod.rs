@@ -188,8 +188,9 @@ impl Vault {
     /// because secrets that keep the cluster alive are needed exactly then.
     pub fn decrypt_text(&self, state: &State, resource: ResourceId, text: &str) -> Result<String, Refusal> {
         let plain = self.unseal(state, resource, text)?;
+        let mut reader = references::SecretReader::new(self, state);
         // These texts are keys, or options with one on each line.
-        model::secret::expand(&plain, |name| match self.secret_value(state, name)? {
+        model::secret::expand(&plain, |name| match reader.value(name)? {
             value if value.contains(['\n', '\r']) => {
                 let message = format!("The secret \"{name}\" has several lines, and is used where only one fits");
                 Err(Refusal::new(Win32Code::ERROR_INVALID_DATA, message).next(format!("quorate secret set {name}")))

@@ -23,6 +23,11 @@ fn resource_that_has_outgrown_a_message_fails_alone() {
     sh.ok("quorate resource set Shop-app $(for n in $(seq 40); do echo Environment=V$n='${secret:'s$n'}'; done)");
     sh.ok("head -c 65000 /dev/zero | tr '\\0' x >large; for n in $(seq 40); do quorate secret set s$n <large; done");
     sh.fails("quorate group online Shop", "more than 4 MiB");
+    let repeated = "quorate resource set Shop-app --private Many=$(printf '${secret:s1}%.0s' $(seq 5000))";
+    sh.ok("quorate group offline Shop; quorate resource set Shop-app Environment=A=1");
+    sh.fails(repeated, "at most 2 MiB");
+    sh.ok(&format!("echo small | quorate secret set s1; quorate resource set Shop-app --private Page0=x Page1=x Page2=x; {repeated}"));
+    sh.fails("quorate secret set s1 <large; quorate group online Shop", "more than 4 MiB");
     sh.ok("quorate wait group:Mail --for online; test $(wc -l <starts) = 1");
 }
 

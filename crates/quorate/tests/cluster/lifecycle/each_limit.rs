@@ -27,8 +27,7 @@ struct Writer {
 impl Writer {
     /// Properties are those of the group Data.
     async fn write(&self, kind: Kind, path: &str, name: &str, bytes: usize) -> Result<(), Refusal> {
-        // Text counts twice, which spares the test half of the memory.
-        let (name, value) = (name.to_owned(), Value::Sz("x".repeat(bytes / 2 - 1)));
+        let (name, value) = (name.to_owned(), Value::Binary(vec![7; bytes].into()));
         let (group, scope) = (Object::Group("Data"), PropertyScope::Private);
         match kind {
             Kind::SetValue => self.client.set_value(path, &name, value).await,
@@ -50,24 +49,24 @@ impl Writer {
         self.write(kinds[0], &paths[0], "last", 4).await.unwrap();
         let mut written = Vec::new();
         for path in paths.iter().cycle() {
-            let (kind, bytes) = (*self.random.choice(kinds).unwrap(), 2 * self.random.usize(MIB / 4..MIB / 2 - 500));
+            let (kind, bytes) = (*self.random.choice(kinds).unwrap(), self.random.usize(MIB / 2..MIB - 1_000));
             match self.write(kind, path, &written.len().to_string(), bytes).await {
                 Ok(()) => written.push(bytes),
                 Err(_) => break,
             }
         }
-        let (mut fits, mut exceeds) = (2, VALUE_BYTES / 2);
+        let (mut fits, mut exceeds) = (4, VALUE_BYTES);
         while exceeds - fits > 1 {
             let middle = usize::midpoint(fits, exceeds);
-            let is_accepted = self.write(kinds[0], &paths[0], "last", 2 * middle).await.is_ok();
+            let is_accepted = self.write(kinds[0], &paths[0], "last", middle).await.is_ok();
             *(if is_accepted { &mut fits } else { &mut exceeds }) = middle;
         }
-        let total = written.iter().sum::<usize>() + 2 * fits;
+        let total = written.iter().sum::<usize>() + fits;
         assert!((limit - limit / 100..=limit).contains(&total), "{total} of {limit}");
         for kind in kinds {
-            self.write(*kind, &paths[0], "last", 2 * fits - 2).await.unwrap();
-            self.write(*kind, &paths[0], "last", 2 * fits).await.unwrap();
-            let refusal = self.write(*kind, &paths[0], "last", 2 * fits + 2).await.unwrap_err();
+            self.write(*kind, &paths[0], "last", fits - 1).await.unwrap();
+            self.write(*kind, &paths[0], "last", fits).await.unwrap();
+            let refusal = self.write(*kind, &paths[0], "last", fits + 1).await.unwrap_err();
             assert!(refusal.message.contains(&format!(" {} MiB", limit / MIB)), "{kind:?}: {refusal}");
         }
         let mut read = 0;
@@ -83,7 +82,7 @@ impl Writer {
     async fn one_value(&self, path: &str) {
         self.client.create_key(path).await.unwrap();
         for kind in ALL {
-            for bytes in [VALUE_BYTES - 2, VALUE_BYTES, VALUE_BYTES + 2] {
+            for bytes in [VALUE_BYTES - 1, VALUE_BYTES, VALUE_BYTES + 1] {
                 assert_eq!(
                     self.write(kind, path, "one", bytes).await.is_ok(),
                     bytes <= VALUE_BYTES,
