@@ -15,6 +15,11 @@ pub const SECRETS: &str = "ClusterSecrets";
 /// Value of a secret's key: the secret, [sealed](crate::sealed) for the cluster name resource.
 pub const SECRET_VALUE: &str = "Value";
 
+/// Returns whether the path is that of all secrets, or below it.
+pub fn is_among_secrets(path: &str) -> bool {
+    path.split('\\').find(|name| !name.is_empty()).is_some_and(|first| equals(first, SECRETS))
+}
+
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum RecordKind {
     Alert,

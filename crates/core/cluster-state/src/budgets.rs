@@ -15,7 +15,6 @@ use model::budget::{self, DATABASE_BYTES, DATABASE_BYTES_MIN, KEY_BYTES, MIB, OB
 use model::hive::{Key, diff_subkeys, join, stored_bytes};
 use model::security::access::Rights;
 use model::{Feature, Hive, NodeId, Refused, Value, Win32Code, message, secret, shell_word};
-use std::collections::BTreeSet;
 
 /// The configuration and the service's own records may exceed the quota by this part of it, so that an application
 /// which fills the database locks nobody out.
@@ -32,6 +31,7 @@ impl Apply<'_> {
         let reply = self.apply_with_history(command)?;
         let hives = Versions { before: &before.hive, after: &self.state.hive };
         let checked = hives.check_key("", Some(before.hive.root()), self.state.hive.root()).and_then(|()| {
+            self.state.check_secret_references(&before)?;
             // Each node gets a copy of a template.
             self.sync_copies();
             before.check_quota(self.state.database_bytes(), is_application_data)
@@ -80,7 +80,9 @@ impl State {
                         || self.hive.key(path).map_or(0, Key::value_bytes) + added <= KEY_BYTES
                             && total + added <= self.database_quota().0)
             }
-            Command::Registry(RegistryCommand::DeleteValue { .. } | RegistryCommand::DeleteKey { .. }) => true,
+            Command::Registry(RegistryCommand::DeleteValue { path, .. } | RegistryCommand::DeleteKey { path, .. }) => {
+                !api::record::is_among_secrets(path)
+            }
             _ => command.required_rights() == Rights::OPERATE,
         }
     }
@@ -139,7 +141,9 @@ impl Versions<'_> {
 fn property_bytes(hive: &Hive, object: &Key) -> usize {
     let Some(private) = object.subkey(keys::PARAMETERS) else { return object.value_bytes() };
     let texts = private.values().flat_map(|(_, value)| value.texts());
-    let named = BTreeSet::from_iter(texts.flat_map(|text| secret::references(text)));
-    let secrets = named.into_iter().filter_map(|name| hive.key(SECRETS)?.subkey(name)).map(Key::value_bytes);
+    let secrets = texts
+        .flat_map(|text| secret::references(text))
+        .filter_map(|name| hive.key(SECRETS)?.subkey(name))
+        .map(Key::value_bytes);
     object.value_bytes() + private.value_bytes() + secrets.sum::<usize>()
 }

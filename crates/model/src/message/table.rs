@@ -781,4 +781,6 @@ message_table! {
     1084 ObjectIsTooLarge { name limit } "\"{name}\" can have at most {limit} MiB, with all keys below its own";
     1085 DatabaseIsFull { limit } "The cluster database can have at most {limit} MiB; delete what is no longer needed";
     1086 DiskLimitsDatabase { node limit } "The disk of {node} has room for a cluster database of only {limit} MiB; make room there, or delete what is no longer needed";
+    1087 SecretIsInUse { resource secret } "Resource \"{resource}\" uses the secret \"{secret}\"";
+    1088 NoSuchSecret { secret } "There is no secret \"{secret}\"";
 }

@@ -13,11 +13,16 @@ use std::sync::Arc;
 impl State {
     /// Resolves a group by name or id. Fails with ERROR_GROUP_NOT_FOUND.
     pub fn resolve_group(&self, name: &str) -> Result<GroupId, Refused> {
-        let by_id = || name.parse().ok().filter(|id| self.config.groups.contains_key(id));
-        self.config.group_names.get(&Probe::new(name)).copied().or_else(by_id).ok_or_else(|| {
+        self.find_group(name).ok_or_else(|| {
             let names = self.config.groups.values().map(|group| group.name.as_str());
             not_found(Win32Code::ERROR_GROUP_NOT_FOUND, ObjectKind::Group, name, names, "quorate group list")
         })
+    }
+
+    /// Like [`State::resolve_group`], without the search for a similar name.
+    pub fn find_group(&self, name: &str) -> Option<GroupId> {
+        let by_id = || name.parse().ok().filter(|id| self.config.groups.contains_key(id));
+        self.config.group_names.get(&Probe::new(name)).copied().or_else(by_id)
     }
 
     /// Resolves a resource by name or id. Fails with ERROR_RESOURCE_NOT_FOUND.

@@ -15,7 +15,7 @@ impl State {
         let mut named = BTreeSet::new();
         for name in names {
             let (probe, id) = (Probe::new(name), name.parse().ok());
-            named.extend(config.group_names.get(&probe).copied().or(id.map(GroupId)));
+            named.extend(self.find_group(name));
             let resource = config.resource_names.get(&probe).copied().or(id.map(ResourceId));
             named.extend(resource.and_then(|resource| config.resource_groups.get(&resource)));
             let set = config.group_set_names.get(&probe).copied().or(id.map(model::GroupSetId));

@@ -99,7 +99,8 @@ fn secrets_count_for_the_object_that_names_them() {
         image.hive.set_value(&path, "Value", data(MIB), WallTime(1)).unwrap();
     }
     let mut state = State::from_image(image).unwrap();
-    request(&mut state, set_property("", "Word", "${secret:a} ${secret:a}".into())).unwrap();
+    request(&mut state, set_property("", "Word", "${secret:a}".into())).unwrap();
+    request(&mut state, set_property("", "Word", "${secret:a} ${secret:a}".into())).unwrap_err();
     request(&mut state, set_property("", "Word", "${secret:a} ${secret:b}".into())).unwrap_err();
 }
 

@@ -4,13 +4,13 @@
 use super::checkpoint_checks;
 use crate::host::check_size;
 use crate::vault::{no_such_secret, refuse_in_command_line};
-use api::record::{SECRET_VALUE, SECRETS};
+use api::record::{SECRETS, is_among_secrets};
 use cluster_state::State;
 use cluster_state::command::{
     BatchStep, Command, PropertyChange, PropertyScope, RegistryCommand, ResourceCommand, ResourceTypeCommand,
 };
-use model::fold::{Folded, equals, fold};
-use model::hive::{Key, join};
+use model::fold::{Folded, fold};
+use model::hive::join;
 use model::{Refusal, Value, Win32Code, secret, shell_word};
 use resource_schema::Start;
 use std::collections::{BTreeMap, BTreeSet};
@@ -30,18 +30,16 @@ fn has_values(command: &Command) -> bool {
 }
 
 fn may_delete_secrets(command: &Command) -> bool {
-    let is_among_them =
-        |path: &str| path.split('\\').find(|name| !name.is_empty()).is_some_and(|it| equals(it, SECRETS));
     match command {
         Command::Registry(RegistryCommand::DeleteKey { path, .. } | RegistryCommand::DeleteValue { path, .. }) => {
-            is_among_them(path)
+            is_among_secrets(path)
         }
         Command::Registry(RegistryCommand::Batch { root, steps }) => {
             let names_them = |step: &BatchStep| match step {
-                BatchStep::CreateKey { path } | BatchStep::DeleteKey { path } => is_among_them(path),
+                BatchStep::CreateKey { path } | BatchStep::DeleteKey { path } => is_among_secrets(path),
                 _ => false,
             };
-            is_among_them(root) || steps.iter().any(names_them)
+            is_among_secrets(root) || steps.iter().any(names_them)
         }
         Command::Transaction(transaction) => transaction.steps.iter().any(may_delete_secrets),
         _ => false,
@@ -53,7 +51,8 @@ pub(super) fn check(state: &State, command: &Command) -> Result<(), Refusal> {
         checkpoint_checks::check(state, command)?;
     }
     if may_delete_secrets(command) {
-        check_deleted_secrets(state, &state.after(command))?;
+        // At a level at which the state machine refuses, nothing is deleted here.
+        state.after(command).check_deleted_secrets(state)?;
     }
     let mut created = Created::default();
     let Command::Transaction(transaction) = command else { return check_step(state, &created, command) };
@@ -142,21 +141,4 @@ fn check_references(
         }
     }
     Ok(())
-}
-
-fn check_deleted_secrets(before: &State, after: &State) -> Result<(), Refusal> {
-    let exists = |state: &State, name: &str| state.hive().value(&join(SECRETS, name), SECRET_VALUE).is_some();
-    let names = before.hive().key(SECRETS).into_iter().flat_map(Key::subkeys).map(Key::name);
-    names.filter(|name| exists(before, name) && !exists(after, name)).try_for_each(|name| check_unused(after, name))
-}
-
-fn check_unused(state: &State, name: &str) -> Result<(), Refusal> {
-    let Some(user) = state.users_of_secret(name).first().map(|id| &state.config().resources[id].name) else {
-        return Ok(());
-    };
-    let refusal = Refusal::new(
-        Win32Code::ERROR_DEPENDENT_RESOURCE_EXISTS,
-        format!("Resource \"{user}\" uses the secret \"{name}\""),
-    );
-    Err(refusal.next(format!("quorate resource properties {} --private", shell_word(user))))
 }

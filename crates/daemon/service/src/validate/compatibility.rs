@@ -198,8 +198,8 @@ fn device_problem(start: &Start) -> Option<Problem> {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use cluster_state::command::{Command, GroupCommand, PropertyChange, PropertyScope, ResourceCommand};
-    use model::{GroupId, Guid, ResourceId, Value};
+    use cluster_state::command::{Command, GroupCommand, ResourceCommand};
+    use model::{GroupId, Guid, ResourceId, Value, WallTime};
     use state_fixture::{apply_ok, joined};
 
     /// The service refuses that now, but did not always.
@@ -218,12 +218,13 @@ mod tests {
             Command::Resource(ResourceCommand::Create { id, group, name, type_name, separate_monitor: false }),
         );
         assert_eq!(of_cluster(&state), []);
-        let value = Some(Value::MultiSz(vec!["A=${secret:word}".into()]));
-        let (scope, changes) = (PropertyScope::Private, vec![PropertyChange { name: "Environment".into(), value }]);
-        apply_ok(
-            &mut state,
-            Command::Resource(ResourceCommand::SetProperties { resource: "shop".into(), scope, changes }),
-        );
+        let (mut image, path) = (state.to_image(), api::keys::Object::Resource(id).parameters_path());
+        image.hive.create_key(&path, WallTime(1)).unwrap();
+        image
+            .hive
+            .set_value(&path, "Environment", Value::MultiSz(vec!["A=${secret:word}".into()]), WallTime(1))
+            .unwrap();
+        let state = State::from_image(image).unwrap();
         assert!(format!("{:?}", of_cluster(&state)).contains("resource shop cannot start"));
     }
 }
