@@ -58,12 +58,15 @@ pub(crate) async fn stay_online(session: &Session<'_>, groups: Vec<(GroupView, S
     result
 }
 
-/// Like [`stay_online`], for one group that this command has just started.
-pub(crate) async fn stays_online(session: &Session<'_>, group: &str) -> Result<(), Failure> {
+/// Like [`stay_online`], for one group that this command has just started. Returns whether it has moved meanwhile.
+pub(crate) async fn stays_online(session: &Session<'_>, group: &str) -> Result<bool, Failure> {
     if session.global.no_wait {
-        return Ok(());
+        return Ok(false);
     }
-    stay_online(session, vec![(session.client.group(group).await?, Since::Now)]).await
+    let before = session.client.group(group).await?;
+    let (id, owner) = (before.id.clone(), before.owner_id);
+    stay_online(session, vec![(before, Since::Now)]).await?;
+    Ok(session.client.group(&id).await?.owner_id != owner)
 }
 
 /// Returns those of the groups that exist, by ID.
@@ -99,7 +102,7 @@ fn is_moved(before: &GroupView, now: &GroupView) -> bool {
     let has_failed = now.recovering || now.failover_count > before.failover_count;
     match now.state() {
         GroupState::Pending => !has_failed,
-        GroupState::Online | GroupState::PartialOnline => !has_failed && now.owner_id != before.owner_id,
+        GroupState::Online | GroupState::PartialOnline => !has_failed && now.epoch != before.epoch,
         _ => false,
     }
 }

@@ -113,7 +113,7 @@ const VERBS = { online: 'start', offline: 'stop', restart: 'restart', move: 'mov
  */
 function verdictOn(now, goal, isReached, reason, attempts) {
     const status = `${now.state} ${now.epoch} ${attempts}`;
-    if (isReached) return { text: `${now.name} is ${stateOn(now)}`, status, place: String(now.owner) };
+    if (isReached) return { text: `${now.name} is ${stateOn(now)}`, status, place: String(now.epoch) };
     const text = `${now.name} did not ${VERBS[goal]} as requested; it is ${stateOn(now)}${reason ? `: ${reason}` : ''}`;
     return { text, isFailure: true, status };
 }

@@ -47,7 +47,11 @@ pub(crate) async fn run(session: &Session<'_>, command: Arguments) -> Result<Out
             };
             let restored = restored.map_err(|mut refusal| {
                 refusal.next = refusal.next.replace("FILE", &shell::shell_word(&file.display().to_string()));
-                refusal
+                if !session.client.may_have_changed() || session.global.plan {
+                    return refusal.into();
+                }
+                refusal.message = format!("The backup may have been restored in part: {}", refusal.message);
+                Failure::from(refusal).after_changes()
             });
             let view = RestoredView::from(restored?);
             if was_fenced && matches!(super::watchdog::is_on(session).await, Ok(false)) {

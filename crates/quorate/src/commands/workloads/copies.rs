@@ -47,6 +47,14 @@ pub(super) async fn group_state(session: &Session<'_>, view: GroupView) -> Outco
     Outcome::new(view, |view, _| summary.unwrap_or_else(|| wait::group_sentence(view)))
 }
 
+/// Returns `started` once the group has stayed online, or its new state if it has moved meanwhile.
+pub(super) async fn after_probation(session: &Session<'_>, group: &str, started: Outcome) -> Result<Outcome, Failure> {
+    match crate::probation::stays_online(session, group).await? {
+        true => Ok(group_state(session, session.client.group(group).await?.into()).await),
+        false => Ok(started),
+    }
+}
+
 /// Like [`group_state`], for a resource.
 pub(super) async fn resource_state(session: &Session<'_>, view: ResourceView) -> Outcome {
     let summary = summary(session, &view.group, &view.name, view.status_text.as_deref()).await;

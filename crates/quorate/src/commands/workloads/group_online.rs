@@ -55,6 +55,8 @@ async fn resolve(session: &Session<'_>, names: &[String]) -> Result<Vec<client::
             None => session.client.group(name).await?,
         });
     }
+    let mut seen = BTreeSet::new();
+    groups.retain(|group| seen.insert(group.id.clone()));
     Ok(groups)
 }
 

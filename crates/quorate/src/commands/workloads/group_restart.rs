@@ -44,7 +44,7 @@ pub(super) async fn run(session: &Session<'_>, group: &str) -> Result<Outcome, F
         if stopped.is_empty() || running.is_empty() {
             let started = run_operation(session, group, client.online_group(group, None), GroupGoal::Online(None));
             let outcome = started.await.map_err(Failure::after_changes)?;
-            return probation::stays_online(session, group).await.map(|()| outcome);
+            return copies::after_probation(session, group, outcome).await;
         }
         start(&waiting, &running).await.map_err(Failure::after_changes)?;
     }

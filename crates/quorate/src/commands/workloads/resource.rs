@@ -153,8 +153,8 @@ pub(super) async fn restart(session: &Session<'_>, resource: &str) -> Result<Out
     let group = session.client.group(&session.client.resource(resource).await?.group_id).await?;
     let restarting = session.client.restart_resource(resource);
     let outcome = run_operation(session, resource, restarting, ResourceGoal::Restarted).await?;
-    if !group.to_restart.is_empty() {
-        crate::probation::stays_online(session, &group.id).await?;
+    if !group.to_restart.is_empty() && crate::probation::stays_online(session, &group.id).await? {
+        return Ok(super::copies::resource_state(session, session.client.resource(resource).await?.into()).await);
     }
     Ok(outcome)
 }

@@ -7,7 +7,7 @@ use crate::exit_status::Failure;
 use crate::outcome::Outcome;
 use crate::view::GroupView;
 use crate::wait::{self, GroupGoal};
-use crate::{input, probation, render, shell};
+use crate::{input, render, shell};
 use client::role::{CreatedRole, RolePlan};
 use client::{Reply, find_disk};
 use model::{GroupState, Win32Code};
@@ -82,8 +82,7 @@ async fn start(session: &Session<'_>, role: &CreatedRole) -> Result<Outcome, Fai
     copies?;
     let outcome = group::run_operation(session, &role.group, async { Ok(reply) }, GroupGoal::Online(None)).await?;
     start_groups(session, readers).await?;
-    probation::stays_online(session, &role.group).await?;
-    Ok(outcome)
+    super::copies::after_probation(session, &role.group, outcome).await
 }
 
 async fn start_groups(session: &Session<'_>, groups: &[String]) -> Result<(), Failure> {

@@ -1,6 +1,7 @@
 //! Tests `quorate group online` with several groups.
 
-use crate::support::{DevCluster, stdout};
+use crate::support::shell::Shell;
+use crate::support::{DevCluster, bootstrap, stdout};
 
 #[test]
 fn several_groups_start_together_unless_a_name_is_wrong() {
@@ -24,4 +25,16 @@ fn several_groups_start_together_unless_a_name_is_wrong() {
 
     let refusal = dev.refused(&["group", "online", "A", "Broken"]);
     assert_eq!(refusal["next"], "quorate group show Broken", "{refusal}");
+}
+
+#[test]
+fn each_of_many_groups_is_waited_for() {
+    let dir = tempfile::tempdir().unwrap();
+    let services = bootstrap(dir.path(), 1);
+    let sh = Shell(&services);
+    sh.ok("for n in $(seq 23); do app G$n 'exec sleep 1000'; done");
+    sh.ok("app Slow 'sleep 2; touch ready; exec sleep 1000' HealthCheck='test -e ready'; app Bad : RestartAction=0");
+    sh.ok("quorate resource set Bad-app CurrentDirectory=/missing");
+    sh.prints("quorate group online Slow Slow $(seq -f G%g 23); test -e ready", "Slow is online");
+    sh.fails("quorate group offline $(seq -f G%g 23); quorate group online Bad $(seq -f G%g 23)", "Group Bad did not");
 }

@@ -36,14 +36,15 @@ fn probation_follows_a_group_that_is_moved() {
     let dir = tempfile::tempdir().unwrap();
     let services = bootstrap(dir.path(), 2);
     let sh = Shell(&services);
-    let create_and_move = |name: &str, command: &str| {
+    let create_and_move = |name: &str, command: &str, nodes: &str| {
         format!(
-            "(until grep -qs 'Making sure' {name}; do sleep 0.1; done; quorate group move {name}) &
-             quorate role create application {name} --command '{command}' 2>{name} || {{ cat {name} >&2; false; }}"
+            "(until grep -qs 'Making sure' {name}; do sleep 0.1; done; for n in {nodes}; do quorate group move {name} $n; done >&2) &
+             quorate role create application {name} --owner n1 --command '{command}' 2>{name} || {{ cat {name} >&2; false; }}"
         )
     };
-    sh.ok(&create_and_move("Long", "sleep 1000"));
-    sh.fails(&create_and_move("Short", "sleep 4"), "did not stay so");
+    sh.prints(&create_and_move("Long", "sleep 1000", "n2"), "online on n2");
+    sh.prints(&create_and_move("Back", "sleep 1000", "n2 n1"), "online on n1");
+    sh.fails(&create_and_move("Short", "sleep 4", "n2"), "did not stay so");
 }
 
 #[test]

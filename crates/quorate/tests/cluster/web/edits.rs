@@ -116,6 +116,36 @@ fn property_of_a_task_is_reset() {
     assert_eq!(properties(), before);
 }
 
+#[test]
+fn owners_and_dependencies_are_set_changed_and_reset() {
+    let Some(https) = Https::start(2) else { return };
+    for name in ["G", "A", "B"] {
+        https.expect(200, &format!(r#"POST /groups {{"name": "{name}"}}"#));
+        https.expect(200, &format!(r#"POST /resources {{"name": "{name}", "group": "G", "type": "Generic Script"}}"#));
+    }
+    https.services.json(1, &["group-set", "create", "S"]);
+    let edit = |route: &str, member: &str, steps: Json| {
+        let object = route.split([' ', '/']).skip(2).take(2).collect::<Vec<_>>().join("/");
+        for step in steps.as_array().unwrap() {
+            https.expect(200, &format!("{route} {}", step[0]));
+            assert_eq!(https.expect(200, &format!("GET /{object}"))[member], step[1], "{route} {}", step[0]);
+        }
+    };
+    let steps = json!([[{"nodes": ["n1"]}, ["n1"]], [{"nodes": ["n2", "n1"]}, ["n2", "n1"]], [{"clear": true}, []]]);
+    edit("PUT /groups/G/owners", "preferred_owners", steps);
+    let steps = json!([[{"remove": ["n2"]}, ["n1"]], [{"add": ["n2"]}, ["n1", "n2"]]]);
+    edit("PATCH /resources/G/owners", "possible_owners", steps);
+    let steps = json!([[{"add": "A"}, ["A"]], [{"on": "[B]"}, ["B"]], [{"remove": "B"}, []], [{"add": "A"}, ["A"]], [{"on": ""}, []]]);
+    edit("PATCH /groups/G/dependencies", "depends_on", steps);
+    edit(
+        "PATCH /groups/G/dependencies",
+        "depends_on_set",
+        json!([[{"add_set": "S"}, "S"], [{"remove_set": "S"}, null]]),
+    );
+    let steps = json!([[{"add": "A"}, "([A])"], [{"on": "[B]"}, "([B])"], [{"remove": "B"}, null], [{"add": "A"}, "([A])"], [{"on": ""}, null]]);
+    edit("PATCH /resources/G/dependencies", "dependencies", steps);
+}
+
 /// Returns a value of the property's type near its default. The cluster may still refuse it.
 fn any_value(property: &Json, random: &mut fastrand::Rng) -> Json {
     let word = String::from_iter((0..4).map(|_| random.lowercase()));

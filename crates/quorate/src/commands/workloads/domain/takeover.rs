@@ -44,7 +44,7 @@ pub(crate) async fn take_over(session: &Session<'_>, name: &str, role: &Role) ->
     let group = takeover.create().await?;
     let cause = match takeover.start(&group).await {
         Ok(outcome) if role.offline => return Ok(outcome),
-        Ok(outcome) => return crate::probation::stays_online(session, &group).await.map(|()| outcome),
+        Ok(outcome) => return crate::commands::workloads::copies::after_probation(session, &group, outcome).await,
         Err(cause) => cause,
     };
     // A domain that is only slow to start may be running by now.
