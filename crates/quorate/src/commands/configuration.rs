@@ -72,8 +72,14 @@ pub(super) async fn apply(session: &Session<'_>, args: Apply) -> Result<Outcome,
         LiveState::require_service(session).await?;
     }
     let outcome = apply_source(session, &source, args.restart).await?;
-    let all = async || session.client.groups().await.unwrap_or_default().into_iter().map(|group| group.id).collect();
-    session.warn_without_fencing(if let Some(names) = source.names() { names } else { all().await }).await;
+    let groups = match source.names() {
+        Some(names) => names,
+        None => {
+            let all = client::ItemsQuery { kinds: vec![client::ObjectKind::Group], ..Default::default() };
+            session.client.items(&all).await.map_or(Vec::new(), |all| all.items.into_iter().map(|it| it.name).collect())
+        }
+    };
+    session.warn_without_fencing(groups).await;
     Ok(outcome)
 }
 

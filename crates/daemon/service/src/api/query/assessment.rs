@@ -24,9 +24,10 @@ pub async fn answer(api: &ClientApi, query: AssessmentQuery, consistency: Consis
     let state = published.state.clone();
     // The findings come after the state, so that they cover a node that has just returned.
     let (findings, survey) = if query.brief {
-        let groups = Vec::from_iter(query.groups.iter().filter_map(|group| state.resolve_group(group).ok()));
+        let groups = Vec::from_iter(query.groups.iter().filter_map(|group| state.find_group(group)));
         let findings = Vec::from_iter(crate::validate::fencing::of_groups(&state, groups.iter().copied()));
-        (findings, Survey { to_assess: groups, ..Survey::default() })
+        let to_assess = groups.into_iter().filter(|id| stands_out(&state, *id, state.group_state(*id))).collect();
+        (findings, Survey { to_assess, ..Survey::default() })
     } else {
         let survey = spawn_blocking(move || Survey::of(&state));
         (Box::pin(recent_findings(api)).await, survey.await.map_err(|_| shutting_down())?)
@@ -57,9 +58,7 @@ impl Survey {
         for group in config.groups.values() {
             let now = state.group_state(group.id);
             survey.groups_online += u32::from(now == GroupState::Online);
-            survey
-                .to_assess
-                .extend((now == GroupState::Failed || views::is_impaired(state, group)).then_some(group.id));
+            survey.to_assess.extend(stands_out(state, group.id, now).then_some(group.id));
             survey.locked.extend(state.is_locked(group.id).then_some(group.id));
         }
         for groups in [&mut survey.to_assess, &mut survey.locked] {
@@ -70,6 +69,10 @@ impl Survey {
         survey.in_maintenance.sort_by_cached_key(|resource| (fold(&resource.group), fold(&resource.name)));
         survey
     }
+}
+
+fn stands_out(state: &State, group: GroupId, now: GroupState) -> bool {
+    now == GroupState::Failed || views::is_impaired(state, &state.config().groups[&group])
 }
 
 /// Falls back to the applied state if there is no quorum.
