@@ -31,9 +31,9 @@ impl Apply<'_> {
         let reply = self.apply_with_history(command)?;
         let hives = Versions { before: &before.hive, after: &self.state.hive };
         let checked = hives.check_key("", Some(before.hive.root()), self.state.hive.root()).and_then(|()| {
-            self.state.check_secret_references(&before)?;
             // Each node gets a copy of a template.
             self.sync_copies();
+            self.state.check_secret_references(&before)?;
             before.check_quota(self.state.database_bytes(), is_application_data)
         });
         checked.map(|()| reply).inspect_err(|_| self.roll_back(before))

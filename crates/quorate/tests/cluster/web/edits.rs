@@ -142,7 +142,7 @@ fn owners_and_dependencies_are_set_changed_and_reset() {
         "depends_on_set",
         json!([[{"add_set": "S"}, "S"], [{"remove_set": "S"}, null]]),
     );
-    let steps = json!([[{"add": "A"}, "([A])"], [{"on": "[B]"}, "([B])"], [{"remove": "B"}, null], [{"add": "A"}, "([A])"], [{"on": ""}, null]]);
+    let steps = json!([[{"add": "A"}, "[A]"], [{"on": "[B]"}, "[B]"], [{"remove": "B"}, null], [{"add": "A"}, "[A]"], [{"on": ""}, null]]);
     edit("PATCH /resources/G/dependencies", "dependencies", steps);
 }
 
