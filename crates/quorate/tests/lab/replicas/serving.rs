@@ -127,7 +127,8 @@ fn busy_primary_stays() {
     // Longer than HealthCheckTimeout, with more clients than there are connections.
     it.sh(
         "n2",
-        "for i in $(seq 110); do sql 'select pg_sleep(15)' 2>>/run/refused & done; wait; grep 'too many' /run/refused",
+        "for i in $(seq 1000); do grep -qs 'too many' /run/refused && break
+         sql 'select pg_sleep(25)' 2>>/run/refused & sleep 0.05; done; wait; grep 'too many' /run/refused",
     );
     assert_eq!(it.sh("n1", MOVES), before);
     assert!(it.run("n1", "quorate events | grep -E 'failed on|resigned'").is_err());
