@@ -80,8 +80,9 @@ async fn watch(
         let current = assignment(&latest.get().state, copy, attempt)?;
         // A supervisor that does not know these fields would otherwise never wait.
         let mut compared = current.clone();
-        if known.is_some_and(|it| it.context.probing.is_none()) {
-            (compared.context.probing, compared.context.may_empty_unlogged_tables) = (None, false);
+        if let Some(known) = known.filter(|it| it.context.probing.is_none()) {
+            compared.context.probing = None;
+            compared.context.may_empty_unlogged_tables &= known.context.may_empty_unlogged_tables;
         }
         if known != Some(&compared) || Instant::now() >= deadline {
             return Ok(current);
@@ -112,7 +113,7 @@ fn assignment(state: &State, copy: ResourceId, attempt: u64) -> Result<Assignmen
             upstream_port: upstream.and_then(|upstream| record.replicas.get(&upstream)?.report.details.port),
             is_switching_over: state.is_switching_over(original),
             is_ipv6: state.config().nodes.get(&node).is_some_and(|node| node.address.starts_with('[')),
-            may_empty_unlogged_tables: state.needs_evidence() && start.dword(EMPTY_UNLOGGED_TABLES, 0) == 1,
+            may_empty_unlogged_tables: start.dword(EMPTY_UNLOGGED_TABLES, 0) == 1,
             probing: state.needs_evidence().then(|| probing(state, original, record, node)),
         },
         upstream_hosts: upstream.map(|upstream| hosts(state, node, NodeId(upstream))).unwrap_or_default(),

@@ -1,5 +1,5 @@
 //! Refuses private properties that can work on no node, useless checkpoints, and the deletion of a secret that is in
-//! use. The state machine does not, because its decisions cannot change within a functional level.
+//! use. The decisions of the state machine cannot change within a functional level, so these checks come before it.
 
 use super::checkpoint_checks;
 use crate::host::check_size;
