@@ -38,7 +38,13 @@ impl Client {
 
     /// Returns the refusal that [`Client::delete_role`] would get once the role has stopped.
     pub async fn check_role_deletion(&self, role: &str) -> Result<(), Refusal> {
-        self.check_while_offline(&self.role_deletion_steps(role).await?).await
+        let stop = async |trial: &Client| {
+            for group in self.groups_of_role(role).await? {
+                trial.offline_group(&group).await?;
+            }
+            Ok(())
+        };
+        self.check_once_stopped(stop, self.role_deletion_steps(role).await?).await
     }
 
     /// Deletes a role's groups with their resources, and the node checks that were created for it. Its secrets stay,

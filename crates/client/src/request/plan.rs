@@ -10,6 +10,7 @@ use proto::client::query_reply::Result as Wire;
 use proto::client::query_request::Query;
 use proto::client::supposition::Supposed;
 use proto::client::{Everything, ExplainQuery, ExplanationView, LossView, LostNodes, PlanView, Supposition};
+use proto::command::Command;
 use std::sync::{Arc, Mutex, PoisonError};
 
 /// Dry-run state, shared by a client and its clones.
@@ -29,6 +30,23 @@ impl Client {
     pub fn planning(mut self) -> Client {
         self.planning = Planning { supposed: Some(Arc::default()), ..Planning::default() };
         self
+    }
+
+    /// Returns the refusal that `steps` would get after `stop`, so that nothing is stopped in vain.
+    pub(crate) async fn check_once_stopped(
+        &self,
+        stop: impl AsyncFnOnce(&Client) -> Result<(), Refusal>,
+        steps: Vec<Command>,
+    ) -> Result<(), Refusal> {
+        match self.check_all(steps.clone()).await {
+            // This refusal hides those of later steps.
+            Err(refusal) if refusal.code == Win32Code::ERROR_RESOURCE_ONLINE => {}
+            result => return result,
+        }
+        let mut trial = self.clone();
+        trial.planning = Planning { supposed: Some(Arc::new(self.supposed().into())), ..Planning::default() };
+        stop(&trial).await?;
+        trial.execute_all(steps).await.map(drop)
     }
 
     /// Makes the next change conditional on nothing having happened since the plan that returned `next_event`

@@ -22,6 +22,7 @@ pub use role_planner::{
     SqlServer, Workload,
 };
 
+use crate::ResourceView;
 use crate::request::new_guid;
 use crate::{Client, FaultDomainView, find_disk};
 use api::node_check;
@@ -95,25 +96,32 @@ impl Client {
 
     /// Returns the refusal that [`Client::create_planned_role`] would get now.
     pub async fn check_planned_role(&self, plan: &RolePlan) -> Result<(), Refusal> {
-        let (steps, (secrets, _)) = (self.role_steps(plan).await?.steps, self.new_secrets(plan).await?);
-        self.check_while_offline(&[secrets, steps].concat()).await
+        let (RoleSteps { steps, groups }, (secrets, _)) = (self.role_steps(plan).await?, self.new_secrets(plan).await?);
+        self.check_with_disks_offline(&self.changed_disks(plan, &groups).await?, [secrets, steps].concat()).await
     }
 
     pub async fn create_planned_role(&self, plan: &RolePlan) -> Result<CreatedRole, Refusal> {
         let RoleSteps { mut steps, mut groups } = self.role_steps(plan).await?;
         let group = groups.last().cloned().unwrap_or_default();
+        let disks = self.changed_disks(plan, &groups).await?;
         // The readers follow the primary.
         if plan.readers.is_some() {
             groups.swap(1, 2);
         }
         let (secret_steps, superuser_password) = self.new_secrets(plan).await?;
         steps.splice(..0, secret_steps);
-        let mut disks = Vec::new();
-        for existing in plan.resources.iter().filter_map(|planned| planned.to_change(Some(&group))) {
-            disks.push(self.resource(&existing.id).await?);
-        }
         self.execute_with_disks_offline(&disks, steps).await?;
         Ok(CreatedRole { group, groups, superuser_password })
+    }
+
+    /// Returns the existing disks that have to be offline while the role is created. The role's own group is the last.
+    async fn changed_disks(&self, plan: &RolePlan, groups: &[String]) -> Result<Vec<ResourceView>, Refusal> {
+        let mut disks = Vec::new();
+        for existing in plan.resources.iter().filter_map(|planned| planned.to_change(groups.last().map(String::as_str)))
+        {
+            disks.push(self.resource(&existing.id).await?);
+        }
+        Ok(disks)
     }
 
     async fn role_steps(&self, plan: &RolePlan) -> Result<RoleSteps, Refusal> {
@@ -133,7 +141,7 @@ impl Client {
             // A transaction has no conditions, and would overwrite the check.
             if !self.key_tree_if_any(&node_check::path(name)).await?.is_empty() {
                 // That the role itself exists is the more useful answer.
-                self.check_while_offline(&steps.steps).await?;
+                self.check_with_disks_offline(&self.changed_disks(plan, &steps.groups).await?, steps.steps).await?;
                 let refusal = Refusal::new(
                     Win32Code::ERROR_OBJECT_ALREADY_EXISTS,
                     format!("The node check {name:?} already exists"),

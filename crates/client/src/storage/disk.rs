@@ -127,7 +127,7 @@ impl Client {
         steps: Vec<Command>,
     ) -> Result<(), Refusal> {
         if !disks.is_empty() {
-            self.check_while_offline(&steps).await?;
+            self.check_with_disks_offline(disks, steps.clone()).await?;
         }
         for disk in disks {
             self.take_disk_offline(disk).await?;
@@ -161,12 +161,19 @@ impl Client {
         Err(refusal.next(format!("quorate resource {verb} {}", shell_word(&name))))
     }
 
-    /// Checks `steps` for errors that taking the disk offline would not resolve, to avoid a needless outage.
-    pub(crate) async fn check_while_offline(&self, steps: &[Command]) -> Result<(), Refusal> {
-        match self.check_all(steps.to_vec()).await {
-            Err(refusal) if refusal.code != Win32Code::ERROR_RESOURCE_ONLINE => Err(refusal),
-            _ => Ok(()),
-        }
+    /// Returns the refusal that [`Client::execute_with_disks_offline`] would get.
+    pub(crate) async fn check_with_disks_offline(
+        &self,
+        disks: &[ResourceView],
+        steps: Vec<Command>,
+    ) -> Result<(), Refusal> {
+        let stop = async |trial: &Client| {
+            for disk in disks {
+                trial.offline_resource(&disk.id).await?;
+            }
+            Ok(())
+        };
+        self.check_once_stopped(stop, steps).await
     }
 
     /// Checks whether a disk is suitable for `purpose`, as far as that is known without accessing it. The disk need not

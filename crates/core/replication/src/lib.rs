@@ -115,6 +115,8 @@ pub enum Obstacle {
     NotStreaming,
     NoUsableData,
     FarBehind,
+    /// It is behind, and a replica has tried in vain to fetch the rest.
+    CannotCatchUp,
     /// Its replay lags by more than the limit, or it takes no connections.
     Lagging,
     /// This replica has more of the log, but cannot send it.

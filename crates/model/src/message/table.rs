@@ -797,4 +797,8 @@ message_table! {
     1099 HasMissedPromotion {} "has a copy that has missed a promotion, and may have other data";
     1100 HasUnknownPosition {} "may lack writes, which its agent cannot tell; MayLoseWrites=1 on the resource accepts their loss";
     1101 ItsProviderFailed {} "a resource that it depends on has failed";
+    1102 StopWouldLoseWrites { copy group } "Stopping \"{copy}\" would move group \"{group}\" to a copy that may lack writes, which its agent cannot tell; take that group offline first, or accept their loss with MayLoseWrites=1";
+    1103 ItsCopyWasUnusable {} "it could not use the copy on its previous node";
+    1104 TemplateIsOffline { template } "cannot use \"{template}\", which is offline";
+    1105 CannotCatchUp {} "has a replica that cannot fetch the end of the log";
 }

@@ -318,7 +318,7 @@ fn causes_of_reason(event: &Event, because: &MessageArg, route: Option<(&Message
         (MessageKind::ItPrefersThatNode {}, _) => {
             own(|sentence| matches!(sentence, MessageKind::GroupFailsBack { .. } | MessageKind::GroupGoesWith { .. }))
         }
-        (MessageKind::ThatNodeIsHealthier {}, _) => own(|sentence| {
+        (MessageKind::ThatNodeIsHealthier {} | MessageKind::ItsCopyWasUnusable {}, _) => own(|sentence| {
             matches!(sentence, MessageKind::GroupLeavesUnhealthyNode { .. } | MessageKind::GroupGoesWith { .. })
         }),
         (MessageKind::NodeAndObstacle { node, obstacle: MessageArg::Nested(obstacle) }, _)

@@ -89,10 +89,11 @@ impl Record {
         }
     }
 
-    /// Returns whether the node was the primary, has no confirmed successor, and the other sites may lack its commits.
+    /// Returns whether the node's site had the primary, which has no confirmed successor, and the other sites may lack
+    /// its commits.
     pub fn needs_site_of_last_primary(&self, node: Node) -> bool {
         let elsewhere = self.nodes(|other, _| self.home.sites.are_apart(node, other));
-        let is_needed = |quorum: &Quorum| quorum.primary == node && !quorum.is_covered_by(&elsewhere);
+        let is_needed = |quorum: &Quorum| !elsewhere.contains(&quorum.primary) && !quorum.is_covered_by(&elsewhere);
         self.serving().is_none() && !elsewhere.is_empty() && self.quorums.iter().any(is_needed)
     }
 
@@ -126,6 +127,9 @@ impl Record {
             (Some(own), _) if own.end < best.end && self.is_closed(source) => {
                 Candidacy::Impossible(Obstacle::BehindClosedReplica(source))
             }
+            (Some(own), _) if own.end < best.end && self.has_stalled() => {
+                Candidacy::LastResort(Obstacle::CannotCatchUp)
+            }
             (Some(own), _) if best.end.lsn > own.end.lsn.saturating_add(CATCH_UP_BYTES_MAX) => {
                 Candidacy::LastResort(Obstacle::FarBehind)
             }
@@ -134,6 +138,17 @@ impl Record {
             (None, Some(Status::Detached { term, .. })) if *term != self.term => Candidacy::Best,
             _ => Candidacy::Impossible(Obstacle::NoUsableData),
         }
+    }
+
+    fn has_stalled(&self) -> bool {
+        self.replicas.values().any(|replica| replica.report.details.stalled_in == Some(self.term))
+    }
+
+    /// Returns the replicas that have the whole log, if the owner of the role has tried in vain to fetch it.
+    pub fn unreachable_sources(&self, owner: Node) -> BTreeSet<Node> {
+        let is_stuck = self.candidacy_by_log(owner) == Candidacy::LastResort(Obstacle::CannotCatchUp);
+        let end = self.most_advanced().map(|(_, wal)| wal.end);
+        self.nodes(|node, _| is_stuck && self.detached_wal(node).map(|wal| wal.end) == end)
     }
 
     /// Catching up needs the credentials that the first primary creates.

@@ -44,6 +44,9 @@ pub struct Details {
     pub has_unarchived_log: bool,
     #[serde(skip_serializing_if = "crate::is_default")]
     pub health: Health,
+    /// The latest term in which it was to catch up, and got nothing from its source.
+    #[serde(skip_serializing_if = "crate::is_default")]
+    pub stalled_in: Option<u64>,
     /// `None` until they have been read.
     #[serde(skip_serializing_if = "crate::is_default")]
     pub user_slots: Option<UserSlots>,

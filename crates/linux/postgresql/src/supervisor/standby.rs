@@ -41,6 +41,8 @@ pub(super) struct State {
     pub waiting_since: Option<Instant>,
     /// The position that it is catching up to, while its reported one is out of date.
     target: Option<Position>,
+    /// How far it has come towards that position.
+    fetched: Option<Position>,
     is_paused: bool,
     stalled_since: Option<Instant>,
     pub replayed_lsn: u64,
@@ -135,11 +137,18 @@ impl Supervisor {
         assignment: &Assignment,
         until: Position,
     ) -> Result<Duration> {
+        let end = self.identify().await?.end;
         // What it has got from an earlier source may not lead to the new one, so the cluster needs its position again.
-        if self.standby.target.is_some_and(|target| target != until) || self.identify().await?.end >= until {
+        if self.standby.target.is_some_and(|target| target != until) || end >= until {
             return self.report_position(connection, assignment).await;
         }
-        self.standby = State { target: Some(until), ..State::default() };
+        if self.standby.target.is_none() {
+            self.standby = State { target: Some(until), ..State::default() };
+        }
+        let is_waiting = self.standby.fetched.replace(end) == Some(end);
+        if self.standby.has_stalled(is_waiting) {
+            self.update_report(|report| report.details.stalled_in = Some(assignment.instruction.term));
+        }
         self.configure(connection, assignment, self.unnamed_standby(assignment)).await?;
         Ok(BUSY)
     }

@@ -7,7 +7,7 @@ use super::{call, connect, own_request, runtime, variable};
 use clap::Parser;
 use replication::request::Operation;
 use serde::de::DeserializeOwned;
-use std::io::Write;
+use std::io::{ErrorKind, Write};
 use std::process::ExitCode;
 use std::time::Duration;
 
@@ -29,12 +29,8 @@ enum Error {
 type Result<T> = std::result::Result<T, Error>;
 
 pub(super) fn run(program: &str, arguments: &[String]) -> ExitCode {
-    match output(program, arguments) {
-        Ok(lines) => {
-            // Agents pipe the answer into `grep -q`, which may have exited.
-            drop(lines.iter().try_for_each(|line| writeln!(std::io::stdout(), "{line}")));
-            ExitCode::SUCCESS
-        }
+    match output(program, arguments).and_then(|lines| print(&lines)) {
+        Ok(()) => ExitCode::SUCCESS,
         Err(error) => {
             eprintln!("{program}: {error}");
             // Pacemaker's statuses, which some agents compare.
@@ -44,6 +40,14 @@ pub(super) fn run(program: &str, arguments: &[String]) -> ExitCode {
                 Error::NotFound(_) => 105,
             })
         }
+    }
+}
+
+fn print(lines: &[String]) -> Result<()> {
+    match lines.iter().try_for_each(|line| writeln!(std::io::stdout(), "{line}")) {
+        // Agents pipe the answer into `grep -q`, which may have exited.
+        Err(error) if error.kind() != ErrorKind::BrokenPipe => Err(Error::Unavailable(error.to_string())),
+        _ => Ok(()),
     }
 }
 

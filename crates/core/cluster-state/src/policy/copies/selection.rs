@@ -93,7 +93,7 @@ impl State {
         chosen.into_iter().map(|(copy, _)| copy).chain(unusable.into_iter().map(|(_, copy)| copy)).collect()
     }
 
-    fn site_for_spread(&self, node: NodeId) -> Option<FaultDomainId> {
+    pub(crate) fn site_for_spread(&self, node: NodeId) -> Option<FaultDomainId> {
         self.roster_entry(node)?.site.filter(|_| self.has_site_rules())
     }
 

@@ -237,6 +237,12 @@ impl Apply<'_> {
             }
             MoveCause::Unhealthy => match self.state.restart_that_moves(group) {
                 Some(because) => information("policies 33.9", because, refused),
+                None if self.state.depends_only_on_copies(group) => MoveReason {
+                    level: Level::Warning,
+                    rule: "policies 33.7",
+                    because: message!(ItsCopyWasUnusable),
+                    refused,
+                },
                 None => {
                     let because = message!(ThatNodeIsHealthier);
                     MoveReason { level: Level::Warning, rule: "policies 32.3", because, refused }

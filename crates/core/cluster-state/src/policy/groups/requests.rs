@@ -98,6 +98,7 @@ impl Apply<'_> {
             return Ok(self.request_template(group, false));
         }
         self.state.check_group_idle(group)?;
+        self.state.check_copy_may_stop(group)?;
         if !flags.has(OfflineGroupFlags::IGNORE_RESOURCE_STATUS) {
             self.state.check_group_not_locked(group)?;
         }

@@ -10,7 +10,7 @@ use crate::policy::events::{counted, name_of_group, name_of_node};
 use crate::policy::placement::{PlacementTrigger, Unsuitable};
 use crate::runtime::{Drain, DrainStatus, MoveCause, Moving};
 use crate::state::State;
-use model::flags::{DrainFlags, MoveFlags, ResumeFailback};
+use model::flags::{DrainFlags, MoveFlags};
 use model::message::CountUnit;
 use model::{GroupId, Incarnation, Message, NodeId, NodeState, Refused, Win32Code, message};
 use std::cmp::Reverse;
@@ -197,10 +197,10 @@ impl Apply<'_> {
             .filter(|target| self.state.node_state(*target) == NodeState::Up)
             .or_else(|| self.state.plan_parking_of_drained(group));
         match parking {
-            // Only the owner has all writes, and a paused node would not start the group again (policies 34.9).
+            // Only the owner has all writes (policies 34.9).
             _ if self.state.switchover_obstacle(group, moving.to).is_some() => {
                 self.abandon_move(group, moving.to, obstacle, refused);
-                self.resume_nodes(&[owner], ResumeFailback::None);
+                self.give_up_drain(group, owner);
             }
             Some(to) if !stays_on_error => {
                 let because = message!(OwnerIsDrainedAndNobodyCanRunIt);

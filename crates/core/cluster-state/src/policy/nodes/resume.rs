@@ -30,7 +30,7 @@ impl Apply<'_> {
         Ok(self.resume_nodes(&[node], failback))
     }
 
-    pub(super) fn resume_nodes(&mut self, nodes: &[NodeId], failback: ResumeFailback) -> Reply {
+    pub(crate) fn resume_nodes(&mut self, nodes: &[NodeId], failback: ResumeFailback) -> Reply {
         for &node in nodes {
             self.write_node_paused(node, false);
             self.change_node(node, |runtime| {

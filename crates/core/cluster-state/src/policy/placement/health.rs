@@ -28,7 +28,7 @@ pub(crate) enum Unreported {
 
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub enum HealthProblem {
-    LacksCopy { template: String },
+    LacksCopy { template: String, is_offline: bool },
     Check { name: String, weight: Option<u32>, is_reported: bool },
     Replica { severity: Severity, why: Message },
 }
@@ -69,7 +69,8 @@ impl HealthProblem {
     /// Describes the problem as the end of a sentence that starts with the node.
     pub fn describe(&self) -> Message {
         match self {
-            HealthProblem::LacksCopy { template } => message!(LacksOnlineCopy { template }),
+            HealthProblem::LacksCopy { template, is_offline: true } => message!(TemplateIsOffline { template }),
+            HealthProblem::LacksCopy { template, .. } => message!(LacksOnlineCopy { template }),
             HealthProblem::Replica { why, .. } => why.clone(),
             HealthProblem::Check { name, is_reported: true, .. } => message!(FailsNodeCheck { check: name }),
             HealthProblem::Check { name, .. } => message!(HasNoCheckResult { check: name }),
@@ -92,7 +93,7 @@ impl HealthProblem {
 
     pub fn show_command(&self) -> String {
         match self {
-            HealthProblem::LacksCopy { template } => group_command("show", template),
+            HealthProblem::LacksCopy { template, .. } => group_command("show", template),
             HealthProblem::Replica { .. } => "quorate replica list".into(),
             HealthProblem::Check { name, .. } => format!("quorate node-check show {}", shell_word(name)),
         }
@@ -109,6 +110,14 @@ impl State {
                 || config.group(group).depends_on.iter().any(|provider| config.is_template(*provider)))
     }
 
+    /// Returns whether only the copies that it depends on can make the group leave a node for its health.
+    pub(crate) fn depends_only_on_copies(&self, group: GroupId) -> bool {
+        self.config.guards_planned_moves()
+            && !self.config.required_templates(group).is_empty()
+            && !self.config.checked_groups.contains(&group)
+            && !self.config.rules_by_group.contains_key(&group)
+    }
+
     /// Returns the problems that the node has for this group alone.
     pub(crate) fn health_problems(&self, group: GroupId, node: NodeId, unreported: Unreported) -> Vec<HealthProblem> {
         if !self.depends_on_node_health(group) {
@@ -116,8 +125,11 @@ impl State {
         }
         let missing =
             self.config.required_templates(group).into_iter().filter(|template| !self.has_online_copy(*template, node));
-        let missing =
-            missing.map(|template| HealthProblem::LacksCopy { template: self.config.group(template).name.clone() });
+        let missing = missing.map(|id| HealthProblem::LacksCopy {
+            template: self.config.group(id).name.clone(),
+            is_offline: self.config.guards_planned_moves()
+                && !self.resources_of(id).iter().any(|it| self.persistent_online(*it)),
+        });
         let failing = self.config.group(group).checks.iter().filter_map(|check| {
             let result = self.check_result(node, &check.name);
             let fails = result.map_or(unreported == Unreported::Fails, |result| result.failure.is_some());

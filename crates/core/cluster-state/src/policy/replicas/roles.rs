@@ -7,7 +7,7 @@ use crate::policy::placement::{HealthProblem, Severity};
 use crate::policy::resources::failures::ObservedFailure;
 use crate::runtime::Recovery;
 use crate::state::State;
-use model::{GroupId, Message, NodeId, ResourceId, ResourceState, Win32Code, message};
+use model::{GroupId, Message, NodeId, NodeState, ResourceId, ResourceState, Win32Code, message};
 use replication::streaming::{Action, Election, Primary};
 use replication::{Candidacy, Obstacle, Record};
 
@@ -31,6 +31,7 @@ impl Apply<'_> {
             (Demand::Run, _) if state == ResourceState::Online => return false,
             (Demand::Run, Some(record)) if kind == RoleKind::Primary && record.serving() != Some(owner.0) => {
                 self.show_promotion_progress(role, &record, owner);
+                self.return_to_drained_source(group, &record);
                 return false;
             }
             (Demand::Run, _) => self.change_resource(role, |it| {
@@ -49,6 +50,18 @@ impl Apply<'_> {
             }),
         }
         true
+    }
+
+    /// Lets the role go back if only paused nodes have what its owner lacks (policies 35.18).
+    fn return_to_drained_source(&mut self, group: GroupId, record: &Record) {
+        let (Record::Streaming(record), runtime) = (record, self.state.group(group)) else { return };
+        let Some(home) = runtime.drained_from else { return };
+        let sources = record.unreachable_sources(runtime.owner.0);
+        if sources.contains(&home.0)
+            && sources.iter().all(|node| self.state.node_state(NodeId(*node)) == NodeState::Paused)
+        {
+            self.give_up_drain(group, home);
+        }
     }
 
     fn fail_role_without_replicas(&mut self, role: ResourceId) {
@@ -124,6 +137,7 @@ impl State {
             Obstacle::NotStreaming => message!(HasNoStreamingReplica),
             Obstacle::NoUsableData => message!(HasNoUsableData),
             Obstacle::FarBehind => message!(IsFarBehind),
+            Obstacle::CannotCatchUp => message!(CannotCatchUp),
             Obstacle::Lagging => message!(ReplayLags),
             Obstacle::BehindClosedReplica(node) => message!(IsBehindClosedReplica { node: self.node_list([node]) }),
             Obstacle::Faulty => message!(HasFaultyReplica),

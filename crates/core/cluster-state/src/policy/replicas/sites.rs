@@ -2,12 +2,29 @@
 //! (policies 38.3 to 38.5).
 
 use super::RoleKind;
+use crate::apply::Apply;
 use crate::hash::StableHash;
 use crate::runtime::{GroupRuntime, MoveCause};
 use crate::state::State;
-use model::{GroupId, Message, NodeId, ResourceId, message};
+use model::flags::ResumeFailback;
+use model::{GroupId, Message, NodeId, NodeState, ResourceId, message};
 use replication::Record;
 use replication::sites::{Site, Sites};
+
+impl Apply<'_> {
+    /// Resumes the only node that has all writes of the group's role, because a paused node would not start it. The
+    /// drains that wait for the role in that site end too, because its commits need their standbys.
+    pub(crate) fn give_up_drain(&mut self, group: GroupId, node: NodeId) {
+        let state = &*self.state;
+        let copies =
+            state.role_target(group).into_iter().flat_map(|original| state.config.copies_of_resource(original));
+        let site = state.site_for_spread(node);
+        let waits = |other| site.is_some() && state.site_for_spread(other) == site && state.draining(other).is_some();
+        let nodes = copies.map(|(other, _)| other).filter(|other| *other == node || waits(*other));
+        let nodes = Vec::from_iter(nodes.filter(|node| state.node_state(*node) == NodeState::Paused));
+        self.resume_nodes(&nodes, ResumeFailback::None);
+    }
+}
 
 impl State {
     pub(super) fn sites_of_replicas(&self, original: ResourceId) -> Sites {
@@ -40,13 +57,18 @@ impl State {
             && self.roles_of(group).any(|(_, kind)| kind == RoleKind::Primary)
     }
 
-    /// Returns whether the primary role is on its way from the node's replica, whose last commits no other site has yet.
+    /// Returns whether the primary role is on its way out of the node's site, and may have to return.
     pub(crate) fn hands_log_over(&self, template: GroupId, node: NodeId) -> bool {
         let Some(original) = self.replicated_resource_in(template) else { return false };
+        let Some(role) = self.primary_roles(original).next().filter(|role| self.is_requested_online(*role)) else {
+            return false;
+        };
+        let (group, site) = (self.group(self.config.resource(role).group), self.site_for_spread(node));
+        let is_here = |node| site.is_some() && self.site_for_spread(node) == site;
         let is_needed =
             |record: &Record| matches!(record, Record::Streaming(it) if it.needs_site_of_last_primary(node.0));
-        self.replication(original).is_some_and(|record| is_needed(&record))
-            && self.primary_roles(original).any(|role| self.is_requested_online(role))
+        group.moving.is_some_and(|moving| is_here(group.owner) && !is_here(moving.to))
+            || self.replication(original).is_some_and(|record| is_needed(&record))
     }
 
     /// Returns why placement must not choose the node. Only an administrator's drain goes that far.

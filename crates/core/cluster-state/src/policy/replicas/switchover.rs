@@ -1,10 +1,13 @@
 //! Keeps a planned move from promoting a copy of an agent that may lack writes (policies 34.9, 34.10).
 
 use super::RoleKind;
+use crate::config::GroupKind;
+use crate::next_command::group_command;
+use crate::policy::events::name_of_group;
 use crate::policy::placement::{HealthProblem, Severity, Unsuitable};
 use crate::runtime::MoveCause;
 use crate::state::State;
-use model::{GroupId, GroupState, NodeId, ResourceId};
+use model::{GroupId, GroupState, NodeId, Refused, ResourceId, Win32Code, message};
 use replication::Record;
 use replication::promotable::Method;
 use resource_schema::ocf::{AgentName, MAY_LOSE_WRITES};
@@ -26,6 +29,28 @@ impl State {
         matches!(self.replication(original).as_deref(), Some(Record::Promotable(_)))
             && Method::of_agent(&self.config.resource(original).type_name) == Method::Unknown
             && self.private_count(original, MAY_LOSE_WRITES) != Some(1)
+    }
+
+    /// Refuses to stop anything in the group of a primary's copy, if the role would then move without a consent.
+    pub(crate) fn check_copy_may_stop(&self, group: GroupId) -> Result<(), Refused> {
+        let GroupKind::Copy { template, node } = self.config.kind(group) else { return Ok(()) };
+        let Some(original) = self.replicated_resource_in(template) else { return Ok(()) };
+        let is_primary = self.replication(original).is_some_and(|record| record.promoted() == Some(node.0));
+        let is_guarded = is_primary && self.replication_method(original) == Method::Unknown;
+        let Some(role) = self.primary_group(original).filter(|role| is_guarded && self.group_desired_online(*role))
+        else {
+            return Ok(());
+        };
+        let (copy, role) = (name_of_group(self, group), name_of_group(self, role));
+        let refused = Refused::new(Win32Code::ERROR_INVALID_STATE, message!(StopWouldLoseWrites { copy, group: role }));
+        Err(refused.next(group_command("offline", &role)))
+    }
+
+    /// Like [`State::check_copy_may_stop`], if the group's dependents need the resource.
+    pub(crate) fn check_part_of_copy_may_stop(&self, resource: ResourceId) -> Result<(), Refused> {
+        let config = self.config.resource(resource);
+        let is_needed = config.copy_of.is_some_and(|original| self.persistent_online(original));
+        if is_needed { self.check_copy_may_stop(config.group) } else { Ok(()) }
     }
 
     /// Returns why a group whose primary can go on serving must not move to the node.

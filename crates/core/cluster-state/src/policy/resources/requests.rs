@@ -103,6 +103,7 @@ impl Apply<'_> {
 
     pub(crate) fn demand_offline(&mut self, resource: ResourceId, flags: OfflineResourceFlags) -> Result<(), Refused> {
         self.state.check_runs_itself(self.state.config.resource(resource).group)?;
+        self.state.check_part_of_copy_may_stop(resource)?;
         let force = flags.has(OfflineResourceFlags::FORCE_WITH_TERMINATION);
         // A forced request terminates a hung start.
         let starts = self.state.resource(resource).state == ResourceState::OnlinePending;
@@ -180,6 +181,7 @@ impl Apply<'_> {
 impl State {
     pub(crate) fn check_may_restart(&self, resource: ResourceId) -> Result<(), Refused> {
         self.check_none_locked(self.with_dependents(resource).into_iter())?;
+        self.check_part_of_copy_may_stop(resource)?;
         self.check_may_start(resource, false)
     }
 

@@ -82,6 +82,7 @@ fn report(
             *status = Status::Demoted { term: record.term };
             report.details.health.fault = Some(replication::streaming::Fault::Unreachable);
         }
+        ("stalls", _) => report.details.stalled_in = Some(record.term),
         ("hangs", _) => report.details.health.fault = Some(replication::streaming::Fault::DiskHangs),
         ("rewinds", status) => *status = Status::Rewinding { percent: 0 },
         ("copies", status) => *status = Status::Copying { percent: 0 },

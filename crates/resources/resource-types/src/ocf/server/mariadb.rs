@@ -1,6 +1,6 @@
 //! The position and the link of a MariaDB server. It numbers its transactions even if the agent does not use that.
 
-use super::{Fields, ServerState, field, fields, parameter, run};
+use super::{Fields, ServerState, field, fields, parameter, run, setup};
 use crate::context::process::ProcessCommand;
 use crate::{Context, Failure};
 use replication::promotable::Position;
@@ -40,15 +40,13 @@ pub(super) async fn disconnect_clients(context: &Context) -> Result<(), Failure>
 }
 
 async fn query(context: &Context, sql: &str) -> Result<Fields, Failure> {
-    let [client, socket, user, password] = [
-        ("client_binary", "mysql"),
-        ("socket", "/var/run/mysqld/mysqld.sock"),
-        ("replication_user", "root"),
-        ("replication_passwd", ""),
-    ]
-    .map(|(name, default)| parameter(context, name, default));
+    let [socket, user, password] =
+        [("socket", "/var/run/mysqld/mysqld.sock"), ("replication_user", "root"), ("replication_passwd", "")]
+            .map(|(name, default)| parameter(context, name, default));
     let (socket, user) = (format!("--socket={socket}"), format!("--user={user}"));
-    let mut command = ProcessCommand::new(client, ["--no-defaults", "--vertical", &socket, &user, "--execute", sql]);
+    let mut words = setup::mariadb_client(context);
+    words.extend(["--vertical".into(), socket, user, "--execute".into(), sql.into()]);
+    let mut command = ProcessCommand::new(words.remove(0), words);
     command.environment.extend([("MYSQL_PWD".into(), password)]);
     Ok(fields(&run(context, command).await?))
 }

@@ -13,12 +13,13 @@ use std::path::Path;
 use std::time::Duration;
 
 const TIMEOUT: Duration = Duration::from_secs(120);
+const SPARE_PORT_OFFSET: u16 = 10_000;
 const OPTIONS_PARAMETER: &str = "additional_parameters";
 /// A commit waits for a standby for ten years, because the server cannot be told never to give up. The agent means to
 /// pass `--log-slave-updates`, but loses it on the way.
 const MARIADB_OPTIONS: &str = "--read-only --log-bin=binlog --relay-log=relay --binlog-format=ROW --sync-binlog=1 \
     --log-slave-updates --rpl-semi-sync-master-timeout=315360000000 --rpl-semi-sync-slave-kill-conn-timeout=1 \
-    --slave-net-timeout=10 --skip-name-resolve --bind-address='*'";
+    --slave-net-timeout=10 --extra-max-connections=10 --skip-name-resolve --bind-address='*'";
 /// With these, the recovery from a crash drops the last commits, which a successor may lack. Without a successor it must
 /// not: a client may have been told of them, and the standbys may have crashed too.
 const REJOIN_OPTIONS: &str = "--init-rpl-role=SLAVE --rpl-semi-sync-slave-enabled";
@@ -47,13 +48,33 @@ pub(in crate::ocf) fn add_server_options(context: &Context, parameters: &mut Vec
         let (port, accounts) = (parameter(context, "replication_port", "3306"), accounts_file(context));
         let has_successor = call_at_start(context).is_some_and(|call| call.last_primary.is_some_and(|node| node != me));
         let rejoin = if has_successor { REJOIN_OPTIONS } else { "" };
-        parameters.retain(|(name, _)| name != OPTIONS_PARAMETER && name != "datadir");
-        parameters.push((
-            OPTIONS_PARAMETER.into(),
-            format!("--server-id={me} --port={port} --init-file={accounts} {MARIADB_OPTIONS} {rejoin} {own}"),
-        ));
-        parameters.push(("datadir".into(), context.start.text(SERVER_DIRECTORY).into()));
+        let spare_port = spare_port(context);
+        let options = format!("--server-id={me} --port={port} --extra-port={spare_port} --init-file={accounts}");
+        let replaced = [
+            (OPTIONS_PARAMETER, format!("{options} {MARIADB_OPTIONS} {rejoin} {own}")),
+            ("datadir", context.start.text(SERVER_DIRECTORY).into()),
+            ("client_binary", mariadb_client(context).join(" ")),
+            ("test_user", parameter(context, "replication_user", "")),
+            ("test_passwd", parameter(context, "replication_passwd", "")),
+        ];
+        parameters.retain(|(name, _)| replaced.iter().all(|(other, _)| name != other));
+        parameters.extend(replaced.map(|(name, value)| (name.into(), value)));
     }
+}
+
+/// Returns the client program and its first arguments. They lead to connections that clients cannot use up, because a
+/// busy server would otherwise fail the agent's `monitor`.
+pub(super) fn mariadb_client(context: &Context) -> Vec<String> {
+    let mut words = vec![parameter(context, "client_binary", "mysql"), "--no-defaults".into()];
+    if is_managed(context, Method::SemiSynchronous) {
+        words.extend(["--protocol=tcp".into(), "--host=127.0.0.1".into(), format!("--port={}", spare_port(context))]);
+    }
+    words
+}
+
+fn spare_port(context: &Context) -> u16 {
+    let port: u16 = parameter(context, "replication_port", "").parse().unwrap_or(3306);
+    port.checked_add(SPARE_PORT_OFFSET).unwrap_or_else(|| port - SPARE_PORT_OFFSET)
 }
 
 pub(in crate::ocf) async fn prepare(context: &Context) -> Result<(), Failure> {
@@ -113,7 +134,7 @@ async fn run_script(context: &Context, script: &str, variables: &[(&str, &str)])
     short_command::run(context, command, TIMEOUT).await.map(drop).map_err(|error| Failure::failed(error.to_string()))
 }
 
-/// Other machines may only read the log with this account. The agent uses it through the socket. Each start
+/// Other machines may only read the log with this account. The agent uses it on its own node. Each start
 /// sets it, so that the secret can change.
 fn mariadb_accounts(context: &Context) -> String {
     let quoted = |name| {
@@ -123,7 +144,7 @@ fn mariadb_accounts(context: &Context) -> String {
     format!(
         "SET sql_log_bin = 0, sql_mode = '';
         GRANT REPLICATION SLAVE ON *.* TO {user}@'%' IDENTIFIED BY {password};
-        GRANT ALL ON *.* TO {user}@localhost IDENTIFIED BY {password};"
+        GRANT ALL ON *.* TO {user}@'127.0.0.1' IDENTIFIED BY {password};"
     )
 }
 
