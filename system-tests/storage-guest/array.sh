@@ -51,12 +51,14 @@ create_controller() {
     for node in 1 2 3; do mkdir -p "$group/np/127.0.$1.$node:3260"; done
 }
 
+backing_of() { echo "$1"; }
+
 create_lun() {
     truncate -s 512M "/tmp/lun$1"
     /sbin/losetup "/dev/loop$1" "/tmp/lun$1"
     store=$TARGET/core/iblock_0/lun$1
     mkdir -p "$store"
-    echo "udev_path=/dev/loop$1" >"$store/control"
+    echo "udev_path=$(backing_of "/dev/loop$1")" >"$store/control"
     echo 1 >"$store/enable"
     echo "quorate-lun-000$(($1 + 1))" >"$store/wwn/vpd_unit_serial"
     for group in "$TARGET/iscsi/$IQN"/tpgt_*; do
