@@ -21,8 +21,12 @@ macro_rules! flags {
                 if unknown == 0 {
                     return Ok($name(bits));
                 }
+                Err(Self::refuse(unknown))
+            }
+
+            pub fn refuse(unknown: u32) -> Refused {
                 let message = message!(FlagsAreUnknown { request: $request, flags: format!("{unknown:#x}") });
-                Err(Refused::new(Win32Code::ERROR_INVALID_PARAMETER, message))
+                Refused::new(Win32Code::ERROR_INVALID_PARAMETER, message)
             }
 
             /// Keeps the known bits and drops the rest.
@@ -60,6 +64,8 @@ flags!(
         /// Let the cluster choose the best node.
         BEST_POSSIBLE_NODE = 4,
         IGNORE_AFFINITY_RULE = 8,
+        /// Ours: leave the groups that it starts after as they are. Needs functional level 5.
+        WITHOUT_PROVIDERS = 0x4000_0000,
     }
 );
 

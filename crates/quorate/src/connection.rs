@@ -25,8 +25,9 @@ const REQUEST_TIMEOUT: Duration = Duration::from_secs(30);
 
 /// Connects to the cluster named on the command line or in the environment, or else to the default one.
 pub(crate) async fn open(global: &Global, output: &Output) -> Result<Client, Failure> {
-    let Target { endpoint, next } = match (&global.request, &global.cluster) {
-        (Some(request), _) => Target { endpoint: request.endpoint.clone(), next: String::new() },
+    let Target { endpoint, next } = match (global.request.as_ref().and_then(|it| it.endpoint.clone()), &global.cluster)
+    {
+        (Some(endpoint), _) => Target { endpoint, next: String::new() },
         (None, Some(text)) => match parse_target(text) {
             Ok(target) => target,
             Err(unknown) => own_cluster(text).await.ok_or(unknown)?,

@@ -62,6 +62,12 @@ fn main() -> ExitCode {
     cli.global.typed = std::env::args_os().skip(1).map(|word| word.to_string_lossy().into_owned()).collect();
     cli.global.plan |= cli.global.dry_run && !cli.command.has_own_dry_run();
     let output = Output::from_environment(cli.global.format());
+    if let Command::Request(request) = &cli.command {
+        (cli.command, cli.global) = match request.read(&cli.global) {
+            Ok(call) => call,
+            Err(failure) => return report(&failure, &output),
+        };
+    }
     let result = match cli.command {
         // The service reports through its log and exit status only.
         Command::Serve(serve) => return serve::run(&serve),

@@ -219,6 +219,7 @@ interface GroupDependenciesView {
 
 interface GroupDetailView {
     copies?: Array<GroupView> | null;
+    copy_of?: string | null;
     core: boolean;
     depends_on: Array<string>;
     depends_on_set: string | null;
@@ -268,6 +269,7 @@ interface GroupSetView {
 }
 
 interface GroupView {
+    copy_of?: string | null;
     core: boolean;
     depends_on: Array<string>;
     depends_on_set: string | null;
@@ -689,6 +691,7 @@ interface Results {
     'cluster-show': ClusterView;
     'cluster-properties': Array<PropertyView>;
     'cluster-set': DoneView;
+    'cluster-rename': DoneView;
     'cluster-maintenance': DoneView;
     'cluster-watchdog': DoneView;
     'cluster-update-status': UpdateView;
@@ -752,7 +755,10 @@ interface Results {
     'network-show': NetworkView;
     'network-properties': Array<PropertyView>;
     'network-set': DoneView;
+    'network-rename': DoneView;
     'network-interface-list': Array<NetworkInterfaceView>;
+    'network-interface-properties': Array<PropertyView>;
+    'network-interface-set': DoneView;
     'role-create-address': GroupView;
     'role-create-application': GroupView;
     'role-create-service': GroupView;
@@ -814,6 +820,7 @@ interface Results {
     'resource-depend': DependenciesView;
     'resource-type-list': Array<ResourceTypeView>;
     'resource-type-properties': Array<PropertyView>;
+    'resource-type-set': DoneView;
     'task-list': Array<TaskView>;
     'task-create': TaskView;
     'task-show': TaskView;

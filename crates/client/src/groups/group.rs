@@ -39,9 +39,18 @@ impl Client {
             .map(|_| ())
     }
 
-    /// Brings a group online on `node`, or on its current owner if `node` is `None`.
+    /// Brings a group online on `node`, or on its current owner if `node` is `None`. The groups that it starts after
+    /// come online too.
     pub async fn online_group(&self, group: &str, node: Option<&str>) -> Result<Reply, Refusal> {
         self.online_group_with(group, node, OnlineGroupFlags::NONE).await
+    }
+
+    /// Like [`Client::online_group`], but leaves the groups that it starts after as they are.
+    pub async fn online_group_alone(&self, group: &str) -> Result<Reply, Refusal> {
+        // Below level 5 no request starts other groups, and the flag is unknown.
+        let needs_flag = self.cluster().await?.functional_level >= 5;
+        let flags = if needs_flag { OnlineGroupFlags::WITHOUT_PROVIDERS } else { OnlineGroupFlags::NONE };
+        self.online_group_with(group, None, flags).await
     }
 
     /// Like [`Client::online_group`], with flags. Never waits, regardless of the flags; use [`Client::wait_for_group`]

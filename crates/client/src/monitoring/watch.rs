@@ -9,7 +9,7 @@ use proto::client::{
     WatchEventsRequest, WatchRequest,
 };
 use std::pin::Pin;
-use std::task::{Context, Poll};
+use std::task::{Context, Poll, ready};
 use tokio_stream::Stream;
 use tonic::{Status, Streaming};
 
@@ -18,6 +18,7 @@ use tonic::{Status, Streaming};
 pub struct Watch {
     stream: Streaming<Notification>,
     client: Client,
+    is_end_announced: bool,
 }
 
 impl Watch {
@@ -28,8 +29,20 @@ impl Watch {
 
     /// Polls for the next notification. Later reads of the client are at least as new as it.
     pub(crate) fn poll_next(&mut self, context: &mut Context<'_>) -> Poll<Result<Notification, Refusal>> {
-        let polled = Pin::new(&mut self.stream).poll_next(context);
-        polled.map(|item| received(item.transpose(), &self.client).inspect(|it| self.client.observe_index(it.index)))
+        loop {
+            let notification =
+                received(ready!(Pin::new(&mut self.stream).poll_next(context)).transpose(), &self.client)?;
+            if notification.object_type != 0 {
+                self.client.observe_index(notification.index);
+                return Poll::Ready(Ok(notification));
+            }
+            self.is_end_announced = notification.flag != 0;
+        }
+    }
+
+    /// Returns whether the service has said that it is stopping or being replaced in order, while the cluster goes on.
+    pub fn is_end_announced(&self) -> bool {
+        self.is_end_announced
     }
 }
 
@@ -80,9 +93,9 @@ impl Client {
     /// Subscribes to notifications about objects of these types ([`crate::object_type`]). An empty list selects all
     /// types. Everything that happens after this call returns is reported.
     pub async fn watch(&self, object_types: &[u32]) -> Result<Watch, Refusal> {
-        let request = WatchRequest { object_types: object_types.to_vec() };
+        let request = WatchRequest { object_types: object_types.to_vec(), announces_end: true };
         let stream = self.call(request, async |mut rpc, request| rpc.watch(request).await).await?;
-        Ok(Watch { stream, client: self.clone() })
+        Ok(Watch { stream, client: self.clone(), is_end_announced: false })
     }
 
     /// Subscribes to registry batches that touch the key at `path` or its subtree. Batches executed after this call

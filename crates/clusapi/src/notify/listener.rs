@@ -14,6 +14,8 @@ use std::time::{Duration, Instant};
 
 /// Delay between attempts to reconnect.
 const RECONNECT_DELAY: Duration = Duration::from_millis(250);
+/// A service that has stopped in order gets this long to return, before the cluster counts as lost.
+const RESTART_TIMEOUT: Duration = Duration::from_secs(30);
 /// Interval at which a listener checks whether its ports were closed.
 const POLL_INTERVAL: Duration = Duration::from_secs(1);
 
@@ -224,17 +226,34 @@ async fn forward_notifications(listener: Arc<Listener>, client: Client, mut watc
             Ok(Ok(notification)) if !listener.deliver(Some(&notification)) => return,
             Ok(Ok(_)) => {}
             Ok(Err(_)) => {
-                listener.broadcast(connection_lost);
-                watch = loop {
-                    match client.watch(&[]).await {
-                        Ok(watch) => break watch,
-                        Err(_) if !listener.deliver(None) => return,
-                        Err(_) => tokio::time::sleep(RECONNECT_DELAY).await,
+                let resumed = match watch.is_end_announced() {
+                    true => tokio::time::timeout(RESTART_TIMEOUT, reconnect(&listener, &client, true)).await.ok(),
+                    false => None,
+                };
+                let next = match resumed {
+                    Some(next) => next,
+                    None => {
+                        listener.broadcast(connection_lost);
+                        reconnect(&listener, &client, false).await
                     }
                 };
+                let Some(next) = next else { return };
+                watch = next;
                 listener.reset_start_points();
                 listener.broadcast(reconnected);
             }
         }
     }
+}
+
+/// Returns a new watch, or `None` once all ports are closed. A service accepts watchers without quorum too.
+async fn reconnect(listener: &Listener, client: &Client, needs_quorum: bool) -> Option<Watch> {
+    while listener.deliver(None) {
+        let is_ready = !needs_quorum || client.status().await.is_ok_and(|status| status.lease_remaining_ms > Some(0));
+        if is_ready && let Ok(watch) = client.watch(&[]).await {
+            return Some(watch);
+        }
+        tokio::time::sleep(RECONNECT_DELAY).await;
+    }
+    None
 }

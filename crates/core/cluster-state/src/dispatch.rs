@@ -60,6 +60,7 @@ impl Apply<'_> {
             MemberCommand::MissingVolumes { node, incarnation, missing } => {
                 self.set_missing_volumes(*node, *incarnation, missing)
             }
+            MemberCommand::Memory { node, incarnation, mb } => self.set_memory(*node, *incarnation, *mb),
             MemberCommand::Renumbered { node, address } => self.renumber(*node, address),
             MemberCommand::Evict { node } => self.change_membership(|apply| apply.evict_node(node)),
             MemberCommand::WitnessLatency { ms } => self.set_witness_latency(*ms),

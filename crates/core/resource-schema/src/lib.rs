@@ -11,6 +11,7 @@ pub mod data_in_use;
 pub mod declarations;
 pub mod health_properties;
 mod leftover;
+pub mod machine_memory;
 pub mod mount_properties;
 mod name_error;
 mod network_names;

@@ -44,6 +44,8 @@ pub struct Start {
     pub is_takeover: bool,
     /// The resource has never been online.
     pub is_first_start: bool,
+    /// EmbeddedFailureAction is 0 or 1 (policies 5.13).
+    pub survives_embedded_failure: bool,
     /// For the copy of a promotable agent, what the other copies are doing, as an `AgentCall` in JSON.
     pub agent_call: String,
     /// Of the attempts that wait for a process, those with a higher value go first.

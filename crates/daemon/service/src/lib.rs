@@ -73,6 +73,7 @@ pub use lifecycle::run::run;
 pub use lifecycle::setup::{ResetOutcome, StartOptions, reset};
 pub use name_resolution::hosts_file::forget as forget_names;
 pub use power_fencing::CHECK_NAME as POWER_AGENT_CHECK;
+pub use restore_marker::prevent_quorum;
 pub use settings::Settings;
 pub use system::logging::LogFormat;
 pub use validate::fencing::has_watchdog_to_offer;

@@ -3,7 +3,10 @@
 //! A stamp beside the second mark has the machine's generation ID or, until the node has caught up, says that it was
 //! restored.
 
+use crate::lifecycle::log_loss;
+use crate::settings::Settings;
 use crate::system::hypervisor;
+use model::{Refusal, Win32Code};
 use os::Stamp;
 use std::fs::{self, File};
 use std::io::{self, ErrorKind};
@@ -34,7 +37,7 @@ impl RestoreMarker {
         // A restore of only the changed files sets the time of the mark's content back, which the service never does.
         let is_backdated = fs::metadata(&self.mark).is_ok_and(|mark| mark.ctime() > mark.mtime() + 1);
         let evidence = if note == RESTORED {
-            return Ok(Some("it has not caught up since it was restored"));
+            return Ok(Some("it has not caught up since a restore or `quorate quorum prevent`"));
         } else if hypervisor::generation_id().is_some_and(|now| !note.is_empty() && now != note) {
             "its generation ID has changed"
         } else if is_copy || is_backdated {
@@ -45,7 +48,7 @@ impl RestoreMarker {
         Stamp::write(&self.path, RESTORED).map(|()| Some(evidence))
     }
 
-    /// Records another node's proof of a restore. Returns false if the restore was known already.
+    /// Records another node's proof of a restore, or an administrator's word. Returns false if the restore was known already.
     pub(crate) fn record_proof(&self) -> io::Result<bool> {
         let is_news = Stamp::read(&self.path)?.is_none_or(|stamp| stamp.note != RESTORED);
         Stamp::write(&self.path, RESTORED).map(|()| is_news)
@@ -70,6 +73,17 @@ impl RestoreMarker {
             removed => removed,
         }
     }
+}
+
+/// Makes the node distrust its own log from its next start, like WSFC's PreventQuorum. Returns its name.
+pub fn prevent_quorum(settings_file: &Path) -> Result<String, Refusal> {
+    let failed = |error: &dyn std::error::Error| {
+        let message = format!("Quorum cannot be prevented: {error}");
+        Refusal::new(Win32Code::ERROR_CLUSTER_INVALID_REQUEST, message).next("quorate quorum prevent --help")
+    };
+    let settings = Settings::load(settings_file).map_err(|error| failed(&error))?;
+    RestoreMarker::beside(&log_loss::mark_file(settings_file)).record_proof().map_err(|error| failed(&error))?;
+    Ok(settings.node_name)
 }
 
 #[cfg(test)]

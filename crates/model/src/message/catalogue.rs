@@ -552,6 +552,9 @@ events! {
     1079 "A group is still not started, although its maintenance mode has ended."
         "The node on which it may have been started by hand is down, and its return would show nothing about that copy."
         "Switch the machine off and confirm that: `quorate node confirm-off NODE`. Or bring the node back, stop the copy, and end the mode again.";
+    1106 "A virtual machine migrates to a node that has more memory left."
+        "The groups of its node need more of its memory than AutoBalancerLevel allows."
+        "Nothing. To keep the machine where it is: `quorate group set GROUP PlacementOptions=1`.";
 }
 
 #[cfg(test)]

@@ -801,4 +801,6 @@ message_table! {
     1103 ItsCopyWasUnusable {} "it could not use the copy on its previous node";
     1104 TemplateIsOffline { template } "cannot use \"{template}\", which is offline";
     1105 CannotCatchUp {} "has a replica that cannot fetch the end of the log";
+    1106 GroupIsBalanced { group to from percent } "Group \"{group}\" migrates to {to}, because the groups of {from} need {percent} % of its memory.";
+    1107 ThatNodeHasMoreRoom {} "that node has more memory left";
 }

@@ -59,6 +59,7 @@ pub(super) fn from_wire(command: wire::NodeCommand) -> Result<NodeCommand, Decod
         | Wire::MemoryCopied(_)
         | Wire::SwitchingOver(_)
         | Wire::MissingVolumes(_)
+        | Wire::Memory(_)
         | Wire::HookFailed(_)
         | Wire::Replica(_)
         | Wire::CheckResults(_)

@@ -1084,6 +1084,9 @@ pub struct GroupView {
     /// Names of its resources that run with properties which have changed since.
     #[prost(string, repeated, tag = "914")]
     pub to_restart: ::prost::alloc::vec::Vec<::prost::alloc::string::String>,
+    /// For a copy, the name of its template.
+    #[prost(string, tag = "915")]
+    pub copy_of: ::prost::alloc::string::String,
 }
 /// The attempts that remain of the number allowed within a period.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, ::prost::Message)]
@@ -1817,6 +1820,10 @@ pub struct WatchRequest {
     /// CLUSTER_OBJECT_TYPE numbers; empty for all.
     #[prost(uint32, repeated, tag = "1")]
     pub object_types: ::prost::alloc::vec::Vec<u32>,
+    /// Also send notifications of the object type 0. The flag 1 says that the service is about to end this stream in order,
+    /// while the cluster goes on; 0 takes that back.
+    #[prost(bool, tag = "2")]
+    pub announces_end: bool,
 }
 #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
 pub struct Notification {

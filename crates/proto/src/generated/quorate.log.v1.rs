@@ -507,12 +507,21 @@ pub struct MissingVolume {
 pub struct NodeCommand {
     #[prost(
         oneof = "node_command::Command",
-        tags = "1, 2, 3, 4, 5, 6, 7, 8, 200, 201, 140, 141, 142, 143, 410, 300, 430, 431, 450, 451, 452, 720, 850, 774, 860, 861, 862, 900, 901, 902, 1000, 1001, 1002, 1003, 1004, 1070, 1100"
+        tags = "1, 2, 3, 4, 5, 6, 7, 8, 200, 201, 140, 141, 142, 143, 410, 300, 430, 431, 450, 451, 452, 720, 850, 774, 860, 861, 862, 900, 901, 902, 1000, 1001, 1002, 1003, 1004, 1070, 1100, 1106"
     )]
     pub command: ::core::option::Option<node_command::Command>,
 }
 /// Nested message and enum types in `NodeCommand`.
 pub mod node_command {
+    #[derive(Clone, Copy, PartialEq, Eq, Hash, ::prost::Message)]
+    pub struct Memory {
+        #[prost(uint32, tag = "1")]
+        pub node: u32,
+        #[prost(uint64, tag = "2")]
+        pub incarnation: u64,
+        #[prost(uint32, tag = "3")]
+        pub mb: u32,
+    }
     #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
     pub struct Renumbered {
         #[prost(uint32, tag = "1")]
@@ -951,6 +960,8 @@ pub mod node_command {
         PowerOffFailed(u32),
         #[prost(message, tag = "1100")]
         Renumbered(Renumbered),
+        #[prost(message, tag = "1106")]
+        Memory(Memory),
     }
 }
 #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]

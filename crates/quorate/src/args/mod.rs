@@ -137,7 +137,7 @@ pub(crate) struct Global {
 /// What replaces the surroundings of the process for an HTTP request.
 #[derive(Clone, Debug)]
 pub(crate) struct RequestContext {
-    pub(crate) endpoint: client::Endpoint,
+    pub(crate) endpoint: Option<client::Endpoint>,
     pub(crate) environment: BTreeMap<String, String>,
 }
 
@@ -371,6 +371,10 @@ pub(crate) enum Command {
     #[command(hide = true)]
     #[serde(skip)]
     DemoWeb(dev::DemoWeb),
+    /// Run a request of the HTTP API on this machine
+    #[command(hide = true)]
+    #[serde(skip)]
+    Request(crate::routes::LocalRequest),
 }
 
 impl Command {

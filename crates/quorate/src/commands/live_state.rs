@@ -125,7 +125,7 @@ async fn request_states(
         let before = session.client.group(name).await?;
         let reply = match online {
             true if before.persistent_state != 0 && before.state() == GroupState::Pending => Reply::Pending,
-            true => session.client.online_group(name, None).await?,
+            true => session.client.online_group_alone(name).await?,
             false => session.client.offline_group(name).await?,
         };
         if reply == Reply::Pending {

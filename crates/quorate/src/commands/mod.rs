@@ -143,6 +143,7 @@ fn run_without_session(command: &Command, global: &Global, output: &Output) -> O
         Command::Quorum(QuorumCommand::Force { others_are_off, settings }) => {
             topology::quorum::force(output, *others_are_off, settings)
         }
+        Command::Quorum(QuorumCommand::Prevent { settings }) => topology::quorum::prevent(output, settings),
         Command::Check(args) => monitoring::check::run(args, global, output),
         Command::Apply(Apply { schema: true, .. }) => configuration::print_schema(output),
         Command::Import(command) => import::run(command, output),

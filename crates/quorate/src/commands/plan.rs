@@ -135,6 +135,7 @@ pub(crate) fn can_be_planned(command: &Command) -> bool {
         | Command::Revert(_)
         | Command::Cluster(
             ClusterCommand::Set { .. }
+            | ClusterCommand::Rename { .. }
             | ClusterCommand::Maintenance { .. }
             | ClusterCommand::Watchdog { .. }
             | ClusterCommand::Restore { .. }

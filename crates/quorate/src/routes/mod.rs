@@ -10,6 +10,8 @@ mod live;
 #[cfg(test)]
 mod tests;
 
+pub(crate) use api::LocalRequest;
+
 use axum::routing::get;
 use client::Endpoint;
 use service::{Page, WebSession};

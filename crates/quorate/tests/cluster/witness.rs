@@ -394,6 +394,27 @@ fn restored_node_waits_for_the_other() {
     assert_eq!(services.log(2).matches("may have been restored").count(), 1);
 }
 
+/// A copy of a whole disk leaves no trace, so the administrator has to say it.
+#[test]
+fn node_with_prevented_quorum_waits_for_the_other() {
+    let (dir, share) = (tempfile::tempdir().unwrap(), tempfile::tempdir().unwrap());
+    let mut services = bootstrap_with_short_lease(dir.path(), 2);
+    set_up_witness(share.path(), &services);
+    wait_for_free_witness(share.path());
+    (1..=2).for_each(|id| services.node(id).kill_all());
+    services.json(2, &["quorum", "prevent", "--settings", services.files(2).join("node.toml").to_str().unwrap()]);
+    services.node(2).start();
+    let is_prevented = |services: &Services| {
+        let properties = services.try_json(2, &["--local", "cluster", "properties"])?;
+        Some(properties.as_array()?.iter().find(|it| it["name"] == "PreventQuorum")?["value"] == 1)
+    };
+    assert!(wait_until("it answers", DEADLINE, || is_prevented(&services)));
+    assert_eq!(services.try_json(2, &["--timeout", "6s", "db", "set", "Kept", "Later", "1"]), None);
+    services.node(1).start();
+    services.wait_all_up();
+    wait_until("it has caught up", DEADLINE, || (is_prevented(&services) == Some(false)).then_some(()));
+}
+
 /// Starts the nodes that forced quorum left behind, and asserts that they exit without becoming members.
 fn assert_exit_without_joining(services: &mut Services, left_behind: &[u32]) {
     let join_count = |services: &Services, id| services.log(id).matches("this node is a member of the cluster").count();

@@ -26,6 +26,7 @@ pub(crate) fn start(type_name: &str, properties: &[(&str, Value)]) -> Start {
         freezable: false,
         is_takeover: false,
         is_first_start: false,
+        survives_embedded_failure: false,
         agent_call: String::new(),
         priority: 0,
         secrets: Default::default(),

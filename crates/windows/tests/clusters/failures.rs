@@ -51,6 +51,29 @@ fn handles_survive_service_failure() {
     }
 }
 
+#[test]
+fn port_rides_out_an_orderly_restart_but_not_a_crash() {
+    let mut services = start_cluster("clusapi-restart", 3);
+    let socket = HSTRING::from(services.socket(3).to_str().expect("text"));
+    let [lost, back] = [CLUSTER_CHANGE_CLUSTER_STATE, CLUSTER_CHANGE_CLUSTER_RECONNECT].map(|it| it.0.cast_unsigned());
+    // SAFETY: names are NUL-terminated, buffer lengths are correct.
+    unsafe {
+        let port = CreateClusterNotifyPort(HCHANGE(-1), OpenCluster(&socket), lost | back, 0);
+        let next = || {
+            let (mut key, mut change, mut length) = (0, 0, 0);
+            assert_eq!(GetClusterNotify(port, &mut key, &mut change, PWSTR::null(), &mut length, 20_000), 0);
+            change
+        };
+        services.node(3).stop();
+        services.node(3).start();
+        assert_eq!(next(), back);
+        services.json(3, &["node", "hand-over"]);
+        assert_eq!(next(), back);
+        services.kill(3);
+        assert_eq!(next(), lost);
+    }
+}
+
 /// Checks that a node that is down is refused as the host of control calls, and that quorum now depends on each
 /// remaining node.
 unsafe fn check_down_node_is_refused(cluster: HCLUSTER, down: HNODE, group: HGROUP) {

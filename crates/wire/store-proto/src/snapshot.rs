@@ -85,6 +85,7 @@ fn write_records(image: &StateImage, sink: impl FnMut(&Record, &[u8])) {
         zone_offset_s: image.runtime.local.zone_offset_s,
         startup: Some(cluster_start::startup_to_wire(image.runtime.startup)),
         next_hour_ms: image.runtime.next_hour.map(|at| at.0),
+        balance_at_ms: image.runtime.balance_at.map(|at| at.0),
         answers_forgotten_until_ms: image.recent_outcomes.forgotten_until.0,
         update: image.runtime.update.as_ref().map(health_gate::update_to_wire),
         comparison: image.runtime.comparison.as_ref().map(comparison::to_wire),
@@ -188,6 +189,7 @@ impl Reader {
         runtime.local = LocalTime { wall: WallTime(header.local_wall_ms), zone_offset_s: header.zone_offset_s };
         runtime.startup = header.startup.map(cluster_start::startup_from_wire).unwrap_or_default();
         runtime.next_hour = header.next_hour_ms.map(ClusterTime);
+        runtime.balance_at = header.balance_at_ms.map(ClusterTime);
         runtime.update = header.update.map(health_gate::update_from_wire);
         runtime.comparison = header.comparison.map(comparison::from_wire);
         runtime.migrations = decode_all(header.migrations, moves::migration_from_wire)?.into_iter().collect();

@@ -284,9 +284,12 @@ impl Apply<'_> {
     /// Installs the draft as the hive, derives the touched objects again, and notifies registry and property watchers.
     /// Returns the changed properties.
     pub(crate) fn commit(&mut self, draft: Draft) -> ChangesByObject {
-        let Draft { hive, deferred, now, touched, mut registry, properties } = draft;
+        let Draft { hive, deferred, now, mut touched, mut registry, properties } = draft;
+        touched
+            .extend(properties.keys().map(|(object, _)| object).filter(|it| self.state.has_derived_needs(it)).cloned());
         let ignored = self.state.config.cluster.ignore_persistent_state_on_startup;
         let was_in_maintenance = self.state.config.cluster.in_maintenance;
+        let assigned_sites = self.state.config.cluster.assigns_sites;
         // Both before and after, because the change may end a relation to a template or begin one.
         self.mark_templates(touched.iter());
         match deferred {
@@ -316,6 +319,9 @@ impl Apply<'_> {
             if let (Object::Resource(id), PropertyScope::Private) = (object, scope) {
                 self.reconsider_address(*id);
             }
+        }
+        if self.state.config.cluster.assigns_sites && !assigned_sites {
+            self.assign_sites();
         }
         self.update_lease_lengths();
         if self.state.config.cluster.ignore_persistent_state_on_startup != ignored {

@@ -53,6 +53,7 @@ impl Apply<'_> {
         let changes = changes
             .unwrap_or_else(|refusal| panic!("cannot write the networks of an adapter report to the hive: {refusal}"));
         self.commit_network_changes(draft, &changes);
+        self.assign_sites();
         self.report_link_changes(&before);
         self.resume_waiting(node, &missed);
         self.move_cut_off_addresses();

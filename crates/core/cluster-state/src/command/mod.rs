@@ -222,6 +222,12 @@ pub enum MemberCommand {
         incarnation: Incarnation,
         missing: Vec<(ResourceId, String)>,
     },
+    /// The memory of the node's machine (policies 9.54).
+    Memory {
+        node: NodeId,
+        incarnation: Incarnation,
+        mb: u32,
+    },
     /// The node itself says that it listens at this address, and an administrator has confirmed it (policies 12.37).
     Renumbered {
         node: NodeId,

@@ -131,6 +131,10 @@ impl Config {
             quarantine_duration_s: limit::from_number(reader.number(table, "QuarantineDuration")?),
             enforced_anti_affinity: reader.flag(table, "ClusterEnforcedAntiAffinity")?,
             placement_options: reader.number(table, "PlacementOptions")?,
+            assigns_sites: reader.flag(table, "AutoAssignNodeSite")?,
+            hang_recovery_action: reader.number(table, "HangRecoveryAction")?,
+            balancer_mode: reader.number(table, "AutoBalancerMode")?,
+            balancer_level: reader.number(table, "AutoBalancerLevel")?,
             preferred_site: reader.text("PreferredSite")?.unwrap_or_default(),
             cluster_group: reader.parsed(keys::CLUSTER_GROUP)?,
             available_storage: reader.parsed(keys::AVAILABLE_STORAGE)?,
@@ -281,7 +285,6 @@ impl Config {
             unindex_name(&mut self.resource_names, old, &id);
             return Ok(());
         };
-        let table = ObjectKind::Resource;
         let type_name = reader.required_text(keys::TYPE)?;
         let of_type = self.types.get(&fold(&type_name)).cloned();
         let of_type =
@@ -293,7 +296,7 @@ impl Config {
         };
         let possible_owners = reader.ids(keys::POSSIBLE_OWNERS)?;
         let restricted = possible_owners.is_some() || of_type.possible_owners.is_some();
-        let needs = reader.needs(table, "MemoryNeeded", "CpuNeeded")?;
+        let needs = self.needs_of_resource(&of_type.name, &reader)?;
         let mut resource = ResourceConfig {
             id,
             name: reader.required_text(keys::NAME)?,

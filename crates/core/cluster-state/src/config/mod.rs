@@ -102,6 +102,9 @@ pub struct ClusterConfig {
     pub enforced_anti_affinity: bool,
     /// PlacementOptions.
     pub placement_options: u32,
+    /// AutoBalancerMode and AutoBalancerLevel (policies 9.56).
+    pub balancer_mode: u32,
+    pub balancer_level: u32,
     /// Name of the preferred site, or empty.
     pub preferred_site: String,
     pub cluster_group: Option<GroupId>,
@@ -127,6 +130,10 @@ pub struct ClusterConfig {
     pub witness_location_count: u16,
     /// Latency of one witness request as measured by the leader; 0 if leases need not allow for it.
     pub witness_latency_ms: u32,
+    /// AutoAssignNodeSite (policies 9.58).
+    pub assigns_sites: bool,
+    /// HangRecoveryAction, which each service reads.
+    pub hang_recovery_action: u32,
     /// FreezeTimeout (leases 27).
     pub freeze_timeout_ms: u64,
     /// WatchdogTimeout; 0 if watchdog fencing is off.

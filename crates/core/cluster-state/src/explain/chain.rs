@@ -315,6 +315,9 @@ fn causes_of_reason(event: &Event, because: &MessageArg, route: Option<(&Message
                     | MessageKind::GroupGoesWith { .. }
             )
         }),
+        (MessageKind::ThatNodeHasMoreRoom {}, _) => {
+            own(|sentence| matches!(sentence, MessageKind::GroupIsBalanced { .. }))
+        }
         (MessageKind::ItPrefersThatNode {}, _) => {
             own(|sentence| matches!(sentence, MessageKind::GroupFailsBack { .. } | MessageKind::GroupGoesWith { .. }))
         }

@@ -57,6 +57,8 @@ impl Apply<'_> {
             self.add_level_4();
         }
         if level == 5 {
+            let State { runtime, config, .. } = &mut *self.state;
+            runtime.rebuild_occupancy(config);
             // A group in which only providers run is PartialOnline from now on.
             let is_stale = |id: &&model::GroupId| {
                 self.state.group(**id).state == model::GroupState::Offline

@@ -54,6 +54,7 @@ impl State {
             && config.cluster == known.cluster
             && self.runtime.nodes.values().zip(other.runtime.nodes.values()).all(|(node, before)| {
                 node.check_results == before.check_results
+                    && node.memory_mb == before.memory_mb
                     && node.host == before.host
                     && node.missing_volumes == before.missing_volumes
             })

@@ -294,6 +294,7 @@ fn may_start_something(timer: Timer) -> bool {
         | Timer::HandOverLease(_)
         | Timer::Quarantine(_)
         | Timer::LocalHour
+        | Timer::Balancing
         | Timer::Update => false,
     }
 }

@@ -69,6 +69,7 @@ impl Runtime {
         self.timers.extend(self.startup.preferred_until.map(|at| (at, Timer::PreferredWait)));
         self.timers.extend(self.startup.level_until.map(|at| (at, Timer::StartLevel)));
         self.timers.extend(self.next_hour.map(|at| (at, Timer::LocalHour)));
+        self.timers.extend(self.balance_at.map(|at| (at, Timer::Balancing)));
         self.timers.extend(self.update.as_ref().and_then(|update| update.gate.due).map(|at| (at, Timer::Update)));
     }
 }

@@ -33,6 +33,7 @@ impl Apply<'_> {
                 Timer::Update => self.update_timer_expired(),
                 Timer::RestartGate(copy) => self.restart_gate_timer_expired(copy),
                 Timer::LocalHour => self.handle_full_hour(),
+                Timer::Balancing => self.balance(),
                 Timer::LeftoverWait(group) => self.leftover_wait_expired(group),
             }
             debug_assert!(!self.state.runtime.timers.contains(&(at, timer)), "{timer:?} was not cleared when it fired");

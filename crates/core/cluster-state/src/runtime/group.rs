@@ -108,6 +108,8 @@ pub enum MoveCause {
     CutOff(ResourceId),
     /// The target is healthier than the owner (policies 32.3, 33.7).
     Unhealthy,
+    /// The memory of the owner is nearly used up (policies 9.56).
+    Balancing,
 }
 
 impl MoveCause {

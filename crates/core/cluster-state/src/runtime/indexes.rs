@@ -43,6 +43,8 @@ pub enum Timer {
     Update,
     /// The settling time of a restarted copy ends (policies 37.7).
     RestartGate(ResourceId),
+    /// The balancer looks at the nodes (policies 9.56).
+    Balancing,
 }
 
 /// [`StartStage`] without its data, for use as an index key.

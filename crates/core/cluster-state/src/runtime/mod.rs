@@ -49,6 +49,8 @@ pub struct Runtime {
     /// The time at which `local` reaches the next full hour; set while a group waits for its failback window (policies
     /// 7.6).
     pub next_hour: Option<ClusterTime>,
+    /// When the balancer runs next (policies 9.56).
+    pub balance_at: Option<ClusterTime>,
     /// All timers, ordered by deadline. Derived from the objects: see [`Runtime::rebuild_indexes`].
     pub(crate) timers: OrdSet<(ClusterTime, Timer)>,
     /// Groups by owner. Derived.

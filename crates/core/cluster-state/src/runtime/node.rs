@@ -37,6 +37,8 @@ pub struct NodeRuntime {
     pub unreachable_interfaces: BTreeSet<NetInterfaceId>,
     /// Disks of the shared volumes that are unavailable on the node, each with the reason (policies 17.6).
     pub missing_volumes: BTreeMap<ResourceId, String>,
+    /// The memory of its machine, as last reported; 0 before that.
+    pub memory_mb: u32,
     /// The results of the node checks, by name. A check that the incarnation has not reported has no entry.
     pub check_results: OrdMap<Folded, CheckResult>,
     /// Set while the node is quarantined (policies 13).

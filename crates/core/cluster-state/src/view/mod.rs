@@ -179,6 +179,7 @@ impl State {
             freezable: false,
             is_takeover: false,
             is_first_start: false,
+            survives_embedded_failure: false,
             agent_call: String::new(),
             priority: 0,
             secrets: Default::default(),
@@ -221,6 +222,10 @@ impl State {
             freezable: self.is_freezable(resource),
             is_takeover: self.is_takeover(resource),
             is_first_start: self.resource(resource).durations.start_ms.is_none(),
+            survives_embedded_failure: matches!(
+                self.hive.value(&api::keys::Object::Resource(resource).path(), "EmbeddedFailureAction"),
+                Some(model::Value::Dword(0 | 1))
+            ),
             agent_call: String::new(),
             priority: self.start_priority(config.group),
             secrets: Default::default(),

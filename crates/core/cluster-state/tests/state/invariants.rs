@@ -328,7 +328,8 @@ fn next_due_matches_object_timers(after: &State) {
     let sets = after.config().group_sets.keys().filter_map(|id| after.group_set_readiness(*id)?.due());
     let runtime = after.to_image().runtime;
     let lease = runtime.lease.earlier.map(|earlier| earlier.until);
-    let cluster_timers = [lease, runtime.startup.preferred_until, runtime.startup.level_until, runtime.next_hour];
+    let cluster_timers =
+        [lease, runtime.startup.preferred_until, runtime.startup.level_until, runtime.next_hour, runtime.balance_at];
     let runtimes = after.config().nodes.keys().filter_map(|id| after.node_runtime(*id));
     let node_timers =
         runtimes.flat_map(|node| [node.hand_over_lease.map(|own| own.until), node.resiliency_due()]).flatten();

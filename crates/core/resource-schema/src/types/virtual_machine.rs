@@ -21,7 +21,7 @@ pub const TYPE: BuiltInType = BuiltInType {
         HEALTH_CHECK,
         HEALTH_CHECK_TIMEOUT,
         text(IMAGE, "its disk: a file or a device, with the same path on every node").required(),
-        dword("Memory", 1024, Within(16, 16 * 1024 * 1024), "memory size").unit("MB"),
+        dword(MEMORY, DEFAULT_MEMORY_MB as u64, Within(16, 16 * 1024 * 1024), "memory size").unit("MB"),
         text("Options", "additional QEMU options: -cdrom /srv/debian.iso -vnc 127.0.0.1:1"),
         dword("Processors", 1, Within(1, 1024), "number of virtual processors"),
         STARTUP_TIME,
@@ -82,6 +82,8 @@ const SAFEGUARDS: Safeguards = Safeguards {
 pub const VIRTUAL_MACHINE: &str = "Virtual Machine";
 pub const TERMINATE_DELAY: &str = "TerminateDelay";
 pub const IMAGE: &str = "Image";
+pub const MEMORY: &str = "Memory";
+pub const DEFAULT_MEMORY_MB: u32 = 1024;
 pub const SANDBOX: &str = "Sandbox";
 pub const TAKE_FROM_OTHERS: &str = "TakeFromOthers";
 

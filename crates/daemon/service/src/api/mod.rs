@@ -97,13 +97,16 @@ impl wire::cluster_server::Cluster for ClientApi {
 
     async fn watch(&self, request: Request<wire::WatchRequest>) -> Reply<Self::WatchStream> {
         let is_reader = is_reader(&request);
-        let object_types = request.into_inner().object_types;
+        let wire::WatchRequest { object_types, announces_end } = request.into_inner();
         Ok(Response::new(watch_stream::stream(watch_stream::subscribe(self).await, move |index, item| match item {
             WatchUpdate::Notification(notification)
                 if object_types.is_empty() || object_types.contains(&notification.object_type) =>
             {
                 let filtered = is_reader.then(|| notification_for_readers(notification));
                 Some(proto::answer::notification_to_wire(filtered.as_ref().unwrap_or(notification), index))
+            }
+            WatchUpdate::Leaving(is_leaving) if announces_end => {
+                Some(wire::Notification { flag: (*is_leaving).into(), ..Default::default() })
             }
             _ => None,
         })))

@@ -22,6 +22,7 @@ use node::{
     ClientResponse, ComparisonTask, EndCause, HostCommand, Input, InternalError, Shell, SnapshotTask, StopCause,
     StopEffects, Ticket, timing,
 };
+use std::mem::replace;
 use std::time::Duration;
 
 impl Shell for EventLoop {
@@ -103,6 +104,8 @@ impl Shell for EventLoop {
         mut has_gap: bool,
     ) {
         let before = self.loop_state.announced.take();
+        let is_leaving = self.is_leaving_in_order();
+        let leaving = (replace(&mut self.loop_state.is_leaving, is_leaving) != is_leaving).then_some(is_leaving);
         // Do not copy the results of a large batch if there is no subscriber.
         if self.notifications.receiver_count() == 0 {
             return;
@@ -114,7 +117,7 @@ impl Shell for EventLoop {
             }
         }
         let index = self.node.state().index();
-        let gap = has_gap.then_some(WatchUpdate::Gap).into_iter();
+        let gap = leaving.map(WatchUpdate::Leaving).into_iter().chain(has_gap.then_some(WatchUpdate::Gap));
         let notifications = gap.chain(notifications.into_iter().map(WatchUpdate::Notification));
         let batches = batches.into_iter().map(|(index, batch)| (index, WatchUpdate::Batch(batch)));
         let payload = notifications.map(|payload| (index, payload)).chain(batches);

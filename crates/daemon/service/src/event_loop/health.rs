@@ -3,6 +3,7 @@
 
 use crate::event_loop::EventLoop;
 use crate::runtime::log_writer::spawn_thread;
+use crate::system::hang_recovery::HangRecovery;
 use membership::input::MembersView;
 use model::{BootTime, NodeId};
 use node::leader::health::LeaderHealth;
@@ -10,6 +11,7 @@ use node::{Input, Now};
 use std::collections::VecDeque;
 
 const COLLECTION_INTERVAL_MS: u64 = 1_000;
+const SIGN_OF_LIFE_INTERVAL_MS: u64 = 5_000;
 
 /// Health state of this service. Starts empty.
 #[derive(Default)]
@@ -26,6 +28,8 @@ pub struct HealthState {
     pub(crate) delay_ms: u64,
     pub(crate) logged: LoggedStatus,
     next_collection: BootTime,
+    hang_recovery: Option<HangRecovery>,
+    next_sign_of_life: BootTime,
 }
 
 /// Status that was last written to the service's log.
@@ -76,6 +80,12 @@ impl EventLoop {
         self.check_eviction(now.boot);
         self.peers.set_has_lease(self.heartbeats.contacts().lease_until() > now.boot);
         self.record_identity();
+        let health = &mut self.loop_state.health;
+        if now.boot >= health.next_sign_of_life {
+            health.next_sign_of_life = now.boot.plus_ms(SIGN_OF_LIFE_INTERVAL_MS);
+            let recovery = health.hang_recovery.get_or_insert_with(HangRecovery::start);
+            recovery.show_progress(&self.node.state().config().cluster);
+        }
         if now.boot >= self.loop_state.health.next_collection {
             self.loop_state.health.next_collection = now.boot.plus_ms(COLLECTION_INTERVAL_MS);
             // The allocator gives free pages back only when it is called, which an idle service hardly does.

@@ -98,6 +98,8 @@ pub struct EventLoop {
 pub struct LoopState {
     /// The state that watchers know, while a newer one is published but not yet announced.
     announced: Option<Arc<PublishedState>>,
+    /// What watchers know of [`EventLoop::is_leaving_in_order`].
+    is_leaving: bool,
     pub(crate) pending: BTreeMap<Ticket, oneshot::Sender<ClientResponse>>,
     next_ticket: Ticket,
     pub(crate) exit_reason: Option<ExitReason>,
@@ -201,6 +203,14 @@ impl EventLoop {
         effects.execute(self);
         let (term, is_leader) = (self.node.status().term, self.node.is_leader());
         self.loop_state.long_steps.end_step(|beat| beat.term == term && beat.is_response != is_leader);
+    }
+
+    /// See [`crate::runtime::notifications::WatchUpdate::Leaving`].
+    fn is_leaving_in_order(&self) -> bool {
+        let state = self.node.state();
+        let stays = |node: &NodeId| *node != self.host.node() && state.active_incarnation(*node).is_some();
+        (self.node.is_handing_over() || self.node.is_stopping() && state.config().nodes.keys().any(stays))
+            && self.heartbeats.contacts().lease_until() > clock::boot_time()
     }
 
     fn link_state(&self, node: NodeId) -> LinkState {

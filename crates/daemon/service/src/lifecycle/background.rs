@@ -55,6 +55,7 @@ async fn spawn_state_watchers(api: ClientApi, described: UnboundedReceiver<Descr
     tokio::spawn(tasks::agent_calls::watch(api.clone()));
     tokio::spawn(tasks::lease_outage::watch(api.clone()));
     tokio::spawn(tasks::database_room::watch(api.clone()));
+    tokio::spawn(tasks::memory::watch(api.clone()));
     tokio::spawn(tasks::node_loss::watch(api.clone()));
     tokio::spawn(tasks::orphaned_faults::watch(api.clone()));
     tokio::spawn(tasks::backups::watch(api.clone()));

@@ -19,6 +19,8 @@ pub enum WatchUpdate {
     Batch(CommittedBatch),
     /// See [`node::Effects::missed_notifications`].
     Gap,
+    /// Whether the service is stopping or being replaced in order, with a valid lease, while the cluster goes on.
+    Leaving(bool),
 }
 
 /// All updates of one event loop step, shared by all subscribers. A subscriber's lag is therefore counted in steps,

@@ -30,6 +30,8 @@ pub struct PublishedState {
     pub is_current: bool,
     /// The node's lease has expired, and its resources are frozen.
     pub is_frozen: bool,
+    /// See [`Node::is_restored`].
+    pub is_restored: bool,
     /// See [`Node::can_get_lease`].
     pub can_get_lease: bool,
     /// See [`Node::lagging_members`].
@@ -44,6 +46,7 @@ impl PublishedState {
             handing_over: node.is_handing_over(),
             is_current: node.is_current(),
             is_frozen: node.is_frozen(),
+            is_restored: node.is_restored(),
             can_get_lease: node.can_get_lease(),
             lagging_members: node.lagging_members(),
             ..PublishedState::new(node.state().clone(), node.status().clone())
@@ -59,6 +62,7 @@ impl PublishedState {
             is_stopping: false,
             is_current: true,
             is_frozen: false,
+            is_restored: false,
             can_get_lease: true,
             lagging_members: Vec::new(),
             is_filtered: false,
@@ -106,6 +110,9 @@ impl PublishedState {
     }
 
     pub fn fill_in_vote(&self, object: &Object, common: &mut [PropertyView]) {
+        if let Some(view) = common.iter_mut().find(|view| view.name == "PreventQuorum" && *object == Object::Cluster) {
+            view.value = Value::Dword(self.is_restored.into());
+        }
         if let Some((name, value)) = self.vote_property(object)
             && let Some(view) = common.iter_mut().find(|view| view.name == name)
         {
@@ -154,6 +161,7 @@ impl Publisher {
             && last.handing_over == node.is_handing_over()
             && last.is_current == node.is_current()
             && last.is_frozen == node.is_frozen()
+            && last.is_restored == node.is_restored()
             && last.can_get_lease == node.can_get_lease()
             && last.lagging_members == node.lagging_members()
     }

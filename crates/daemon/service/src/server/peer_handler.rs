@@ -185,6 +185,7 @@ fn allowed_origin(command: &LogCommand) -> AllowedOrigin {
             | MemberCommand::RanOutsideCluster { node, .. }
             | MemberCommand::Described { node, .. }
             | MemberCommand::MissingVolumes { node, .. }
+            | MemberCommand::Memory { node, .. }
             | MemberCommand::MemoryCopied { node, .. }
             | MemberCommand::SwitchingOver { node, .. }
             | MemberCommand::Digest { node, .. },

@@ -9,6 +9,7 @@ pub(crate) mod descriptions;
 pub(crate) mod lease_outage;
 pub(crate) mod library_notifications;
 pub(crate) mod log_level;
+pub(crate) mod memory;
 pub(crate) mod node_loss;
 pub(crate) mod online_changes;
 pub(crate) mod orphaned_faults;

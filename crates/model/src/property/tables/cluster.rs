@@ -14,13 +14,18 @@ pub(in crate::property) const CLUSTER: &[Property] = &[
         "no effect; in WSFC: type of the administrative access point",
     )
     .read_only(),
-    dword("AutoAssignNodeSite", 0, SWITCH, "no effect; in WSFC: assign nodes to sites based on their networks"),
-    dword("AutoBalancerLevel", 1, Within(1, 3), "no effect; in WSFC: how aggressively the balancer moves groups"),
+    dword("AutoAssignNodeSite", 0, SWITCH, "a node in no fault domain joins the site whose nodes share its subnet"),
+    dword(
+        "AutoBalancerLevel",
+        1,
+        Listed(&[(1, "80 %"), (2, "70 %"), (3, "60 %")]),
+        "the share of a node's memory above which machines migrate away",
+    ),
     dword(
         "AutoBalancerMode",
         2,
-        Listed(&[(0, "off"), (1, "when a node joins"), (2, "when a node joins and periodically")]),
-        "no effect; in WSFC: when the balancer runs",
+        Listed(&[(0, "off"), (1, "when a node joins"), (2, "when a node joins and every 30 minutes")]),
+        "when virtual machines are balanced",
     ),
     dword("BackupInProgress", 0, SWITCH, "no effect; in WSFC: a backup of the database is running"),
     dword("BlockCacheSize", 0, Any, "no effect; in WSFC: read cache of shared volumes").unit("MB"),
@@ -153,7 +158,7 @@ pub(in crate::property) const CLUSTER: &[Property] = &[
             (5, "break into the debugger"),
             (6, "live dump and terminate"),
         ]),
-        "no effect; in WSFC: what happens when the service hangs",
+        "from 2 on, systemd restarts a service that hangs for a minute, or for FreezeTimeout and 30 s",
     ),
     dword("IgnorePersistentStateOnStartup", 0, SWITCH, "bring no group online at cluster start"),
     dword("LogResourceControls", 0, SWITCH, "log the control codes that programs send to resources"),
@@ -189,7 +194,7 @@ pub(in crate::property) const CLUSTER: &[Property] = &[
     ),
     dword("PlumbAllCrossSubnetRoutes", 0, Within(0, 2), "no effect; in WSFC: try every route between subnets"),
     text("PreferredSite", "name of the preferred site"),
-    dword("PreventQuorum", 0, SWITCH, "no effect; in WSFC: the node was started so that it cannot form a cluster")
+    dword("PreventQuorum", 0, SWITCH, "the node that answers counts for no majority until it has caught up")
         .read_only(),
     dword(
         "QuarantineDuration",

@@ -78,7 +78,7 @@ pub(in crate::property) const GROUP: &[Property] = &[
         "with best, every start and failover takes the first preferred owner that is available, and waits for no other",
     ),
     dword("PersistentState", 0, SWITCH, "bring the group online when the cluster forms"),
-    dword("PlacementOptions", 0, SWITCH, "no effect; in WSFC: 1 excludes the group from balancing"),
+    dword("PlacementOptions", 0, SWITCH, "1 excludes the group from balancing"),
     text("PreferredSite", "name of the preferred site"),
     dword(
         "Priority",

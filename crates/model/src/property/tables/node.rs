@@ -15,7 +15,8 @@ pub(in crate::property) const NODE: &[Property] = &[
     text("FaultDomainId", "id of the fault domain the node is in"),
     dword("MajorVersion", 0, Any, "no effect; in WSFC: major version of the operating system").read_only(),
     text("Manufacturer", "no effect; in WSFC: manufacturer of the machine").read_only(),
-    dword("MemoryOffered", 0, Any, "total memory available to groups; 0 for no limit").unit("MB"),
+    dword("MemoryOffered", 0, Any, "total memory available to groups; 0 for that of the machine, less 256 MB and 1/32")
+        .unit("MB"),
     dword("MinorVersion", 0, Any, "no effect; in WSFC: minor version of the operating system").read_only(),
     text("Model", "no effect; in WSFC: model of the machine").read_only(),
     dword(

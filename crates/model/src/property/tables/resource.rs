@@ -13,7 +13,7 @@ pub(in crate::property) const RESOURCE: &[Property] = &[
         "EmbeddedFailureAction",
         2,
         Listed(&[(0, "nothing"), (1, "log"), (2, "recover")]),
-        "no effect; in WSFC: what the cluster does after a failure inside the resource",
+        "below 2, a failed health check of a virtual machine, or an embedded failure that a library signals, is only logged",
     ),
     dword("Freezable", 1, SWITCH, "the resource may be frozen instead of killed when its node's lease expires"),
     dword(
@@ -31,7 +31,13 @@ pub(in crate::property) const RESOURCE: &[Property] = &[
         "time between quick health checks; 0xFFFFFFFF to use the value of the type",
     )
     .unit("ms"),
-    dword("MemoryNeeded", 0, Any, "memory the resource needs; 0 for no requirement").unit("MB"),
+    dword(
+        "MemoryNeeded",
+        0,
+        Any,
+        "memory the resource needs; with 0, a virtual machine needs that of its guest, and others none",
+    )
+    .unit("MB"),
     dword("MonitorProcessId", 0, Any, "no effect; in WSFC: process id of the resource host").read_only(),
     text("Name", "name").read_only(),
     dword(

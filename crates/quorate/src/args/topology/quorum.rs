@@ -31,6 +31,16 @@ pub(crate) enum QuorumCommand {
         #[arg(long, value_name = "FILE", default_value = "/etc/quorate/node.toml")]
         settings: PathBuf,
     },
+    /// Keep this node from forming a majority with its own data, from its next start
+    ///
+    /// Run this as root on a node whose data may be old, such as one that was restored from a disk image, before you
+    /// start its service. It then counts for no majority until a leader has brought it up to date, or all nodes with a
+    /// vote are running.
+    Prevent {
+        /// Settings file of the node
+        #[arg(long, value_name = "FILE", default_value = "/etc/quorate/node.toml")]
+        settings: PathBuf,
+    },
 }
 
 #[derive(Args, Deserialize, Clone, Debug)]

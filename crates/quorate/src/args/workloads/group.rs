@@ -178,6 +178,9 @@ pub(crate) struct OnlineOptions {
     /// Ignore affinity rules
     #[arg(long)]
     pub(crate) ignore_affinity: bool,
+    /// Do not start the groups that it depends on; wait for them instead
+    #[arg(long)]
+    pub(crate) alone: bool,
 }
 
 #[derive(Args, Deserialize, Clone, Default, Debug)]

@@ -25,7 +25,7 @@ const POLL_INTERVAL: Duration = Duration::from_millis(200);
 pub(crate) async fn run(session: &Session<'_>, command: Arguments) -> Result<Outcome, Failure> {
     let client = &session.client;
     match command {
-        Arguments::Force { .. } => unreachable!("it needs no cluster"),
+        Arguments::Force { .. } | Arguments::Prevent { .. } => unreachable!("it needs no cluster"),
         Arguments::Show => {
             let cluster = client.cluster().await?;
             let mut view = QuorumView::new(&cluster, cluster.quorum, &client.nodes().await?);
@@ -88,6 +88,14 @@ pub(crate) async fn print_validation_warnings(session: &Session<'_>, check: &str
         }
         sleep(POLL_INTERVAL).await;
     }
+}
+
+pub(crate) fn prevent(output: &Output, settings: &Path) -> Result<(), Failure> {
+    let node = service::prevent_quorum(settings)?;
+    let message = format!("From the next start of its service, {node} counts for no majority until it has caught up");
+    let view = DoneView::new(Win32Code::ERROR_SUCCESS, message);
+    output.print_result(&view, |_| view.message.clone());
+    Ok(())
 }
 
 pub(crate) fn force(output: &Output, others_are_off: bool, settings: &Path) -> Result<(), Failure> {

@@ -109,6 +109,7 @@ fn online_flags(options: &OnlineOptions) -> OnlineGroupFlags {
         (options.best_node, OnlineGroupFlags::BEST_POSSIBLE_NODE),
         (options.ignore_locked, OnlineGroupFlags::IGNORE_RESOURCE_STATUS),
         (options.ignore_affinity, OnlineGroupFlags::IGNORE_AFFINITY_RULE),
+        (options.alone, OnlineGroupFlags::WITHOUT_PROVIDERS),
     ];
     flags.into_iter().filter(|(given, _)| *given).fold(OnlineGroupFlags::NONE, |all, (_, flag)| all | flag)
 }

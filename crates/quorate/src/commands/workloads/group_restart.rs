@@ -42,7 +42,7 @@ pub(super) async fn run(session: &Session<'_>, group: &str) -> Result<Outcome, F
         trial.online_group(group, None).await?;
         drop(offline(&waiting, group, false).await?);
         if stopped.is_empty() || running.is_empty() {
-            let started = run_operation(session, group, client.online_group(group, None), GroupGoal::Online(None));
+            let started = run_operation(session, group, client.online_group_alone(group), GroupGoal::Online(None));
             let outcome = started.await.map_err(Failure::after_changes)?;
             return copies::after_probation(session, group, outcome).await;
         }

@@ -58,7 +58,7 @@ impl Exchange {
     fn run(self, output: &Output) -> Result<Outcome, Failure> {
         let request = Request { path: self.path, query: &self.query, body: &self.body };
         let Call { command, global, environment } = request.read(self.operation)?;
-        let request = Some(RequestContext { endpoint: crate::routes::endpoint(self.session), environment });
+        let request = Some(RequestContext { endpoint: Some(crate::routes::endpoint(self.session)), environment });
         let outcome =
             commands::run(command, &Global { request, input: Rc::new(self.body.to_vec().into()), ..global }, output)?;
         // A GroupDetailView has all members of a GroupView.

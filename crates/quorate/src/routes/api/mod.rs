@@ -4,6 +4,7 @@
 
 mod equivalent;
 mod handler;
+mod local;
 mod openapi;
 mod operation;
 mod parameter;
@@ -14,6 +15,8 @@ mod response;
 mod table;
 #[cfg(test)]
 mod tests;
+
+pub(crate) use local::LocalRequest;
 
 use crate::exit_status::Failure;
 use axum::Router;

@@ -1,4 +1,5 @@
-//! Generates the reference page and the console's types from the OpenAPI description. `UPDATE_DOCS=1` rewrites them.
+//! Generates the reference page and the console's types from the OpenAPI description, and the members of PowerShell's
+//! objects. `UPDATE_DOCS=1` rewrites them.
 
 use super::operation::Operation;
 use super::table::OPERATIONS;
@@ -104,9 +105,25 @@ fn types() -> String {
     text + "}\n"
 }
 
+/// The common properties of the objects that the PowerShell module has types for.
+fn powershell_properties() -> String {
+    use model::ObjectKind::{Cluster, Group, Network, NetworkInterface, Node, Resource, ResourceType};
+    let mut text = String::from("Kind,Name,Syntax,Access\n");
+    for kind in [Cluster, Node, Group, Resource, ResourceType, Network, NetworkInterface] {
+        for it in model::property::table(kind) {
+            writeln!(text, "{kind:?},{},{},{:?}", it.name, it.syntax.name(), it.access).unwrap();
+        }
+    }
+    text
+}
+
 #[test]
 fn generated_files_are_up_to_date() {
-    for (file, text) in [("../../docs/http-reference.md", page()), ("web/api.d.ts", types())] {
+    for (file, text) in [
+        ("../../docs/http-reference.md", page()),
+        ("web/api.d.ts", types()),
+        ("../../powershell/FailoverClusters/Properties.csv", powershell_properties()),
+    ] {
         let path = std::path::Path::new(env!("CARGO_MANIFEST_DIR")).join(file);
         if std::env::var_os("UPDATE_DOCS").is_some() {
             std::fs::write(&path, &text).unwrap();

@@ -46,6 +46,7 @@ pub(super) static OPERATIONS: &[Operation] = &[
     read::<ClusterView>("GET /cluster", "cluster show"),
     read::<Vec<PropertyView>>("GET /cluster/properties", "cluster properties"),
     full::<DoneView>("PATCH /cluster/properties", "cluster set").rules(TYPE_NEEDS_PRIVATE),
+    full::<DoneView>("POST /cluster/rename", "cluster rename"),
     full::<DoneView>("PUT /cluster/maintenance", "cluster maintenance"),
     full::<DoneView>("PUT /cluster/watchdog", "cluster watchdog"),
     read::<UpdateView>("GET /cluster/update", "cluster update --status --no-wait")
@@ -129,7 +130,11 @@ pub(super) static OPERATIONS: &[Operation] = &[
     read::<NetworkView>("GET /networks/{network}", "network show"),
     read::<Vec<PropertyView>>("GET /networks/{network}/properties", "network properties"),
     full::<DoneView>("PATCH /networks/{network}/properties", "network set").rules(TYPE_NEEDS_PRIVATE),
+    full::<DoneView>("POST /networks/{network}/rename", "network rename"),
     read::<Vec<NetworkInterfaceView>>("GET /network-interfaces", "network interface list"),
+    read::<Vec<PropertyView>>("GET /network-interfaces/{interface}/properties", "network interface properties"),
+    full::<DoneView>("PATCH /network-interfaces/{interface}/properties", "network interface set")
+        .rules(TYPE_NEEDS_PRIVATE),
     // Roles and groups
     full::<GroupView>("POST /roles/address", "role create address"),
     full::<GroupView>("POST /roles/application", "role create application"),
@@ -197,6 +202,7 @@ pub(super) static OPERATIONS: &[Operation] = &[
         .summary("Change what a resource depends on"),
     read::<Vec<ResourceTypeView>>("GET /resource-types", "resource-type list").without_arguments(),
     read::<Vec<PropertyView>>("GET /resource-types/{resource_type}/properties", "resource-type properties"),
+    full::<DoneView>("PATCH /resource-types/{resource_type}/properties", "resource-type set").rules(TYPE_NEEDS_PRIVATE),
     read::<Vec<TaskView>>("GET /tasks", "task list"),
     full::<TaskView>("POST /tasks", "task create"),
     read::<TaskView>("GET /tasks/{task}", "task show"),

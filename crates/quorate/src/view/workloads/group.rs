@@ -39,6 +39,9 @@ pub(crate) struct GroupView {
     pub(crate) type_name: String,
     pub(crate) status_information: u64,
     pub(crate) core: bool,
+    /// For a copy, the name of its template.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub(crate) copy_of: Option<String>,
     /// Names of the groups that it starts after.
     pub(crate) depends_on: Vec<String>,
     /// Name of the group set that it starts after.
@@ -77,6 +80,7 @@ impl From<wire::GroupView> for GroupView {
             type_name: view.type_name,
             status_information: view.status_information,
             core: view.core,
+            copy_of: text_or_none(view.copy_of),
             depends_on: view.depends_on,
             depends_on_set: text_or_none(view.depends_on_set),
             group_set: text_or_none(view.group_set),

@@ -41,6 +41,15 @@ fn service_notifies_ready_and_stopping() {
     // A service that is ready must respond to requests.
     services.json(1, &["status"]);
     services.wait_all_up();
+    for (setting, line) in
+        [("FreezeTimeout=100", "WATCHDOG_USEC=130000000"), ("HangRecoveryAction=1", "WATCHDOG_USEC=0")]
+    {
+        services.json(1, &["cluster", "set", setting]);
+        wait_until(line, deadline, || {
+            receive_lines(&socket, &mut received);
+            received.ends_with(&[line.to_owned(), "WATCHDOG=1".to_owned()]).then_some(())
+        });
+    }
 
     let status = services.node(1).stop();
     assert!(status.success(), "{status}");

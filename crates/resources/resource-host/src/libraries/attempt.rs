@@ -11,6 +11,7 @@ use model::Win32Code;
 use model::value_list::dwords;
 use resource_abi::state;
 use resource_schema::control_codes::{DELETE, GET_CHARACTERISTICS, STATE_CHANGE_REASON, characteristic};
+use resource_types::context::process::Stream;
 use resource_types::{Call, Context, Failure, ResourceType};
 use std::cell::{Cell, RefCell};
 use std::rc::Rc;
@@ -19,6 +20,8 @@ use std::time::Duration;
 /// Time allowed for `Cancel` to return, and for a dedicated process to finish an interrupted call and close the
 /// resource.
 const INTERRUPTED_CALL_TIMEOUT: Duration = Duration::from_secs(1);
+/// FAILURE_TYPE_EMBEDDED.
+const EMBEDDED_FAILURE: i32 = 1;
 
 /// An attempt's use of a library process.
 pub(crate) struct AttemptLibrary {
@@ -132,6 +135,12 @@ impl AttemptLibrary {
             from_library::Message::Event(signalled) => {
                 self.has_event.set(true);
                 self.event_signalled.set(*signalled);
+            }
+            from_library::Message::Failure(failure @ SignalledFailure { kind: EMBEDDED_FAILURE, .. })
+                if context.start.survives_embedded_failure =>
+            {
+                let what = with_code("EmbeddedFailureAction tolerates a failure".into(), failure.application_code);
+                context.log(Stream::Host, &what);
             }
             from_library::Message::Failure(failure) => return Err(signalled(failure)),
             _ => {}
@@ -253,7 +262,7 @@ fn failure_from_status(status: &Status) -> Failure {
 
 fn signalled(failure: &SignalledFailure) -> Failure {
     let what = match failure.kind {
-        1 => "the library signals a failure of an embedded resource",
+        EMBEDDED_FAILURE => "the library signals a failure of an embedded resource",
         2 => "the library signals that it has lost its network",
         _ => "the library signals a failure",
     };

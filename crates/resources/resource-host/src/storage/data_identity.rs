@@ -99,6 +99,7 @@ mod tests {
             freezable: false,
             is_takeover: false,
             is_first_start: false,
+            survives_embedded_failure: false,
             agent_call: String::new(),
             priority: 0,
             secrets: Default::default(),

@@ -180,6 +180,9 @@ static BOOL LeverLooksAlive(void *resource)
 #if VERSION > 1
     Resource *own = resource;
     callbacks.SetResourceLockedMode(own->handle, has(own, "busy"), 0);
+    if (has(own, "broken inside")) {
+        callbacks.SignalFailure(own->handle, 1, 7);
+    }
     if (has(own, "broken")) {
         callbacks.SignalFailure(own->handle, 0, 42);
     }

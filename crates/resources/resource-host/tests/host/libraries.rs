@@ -225,6 +225,24 @@ async fn library_locks_its_resource_and_signals_failure() {
     assert_eq!(actual, (5038, "the library signals a failure, with its own code 42".to_owned()));
 }
 
+#[tokio::test(flavor = "current_thread")]
+async fn embedded_failure_counts_unless_it_is_tolerated() {
+    let embedded = "the library signals a failure of an embedded resource, with its own code 7";
+    for (survives_embedded_failure, expected) in
+        [(false, embedded), (true, "the library signals a failure, with its own code 42")]
+    {
+        let node = Node::new();
+        let mut host = Host::start(&node).await;
+        host.bring_online(Start { looks_alive_ms: 20, survives_embedded_failure, ..lever(&node, 2, 1, 1, &[]) }).await;
+        fs::write(node.file("broken inside"), "").unwrap();
+        let checks = || node.text("calls").matches("looks alive").count();
+        let before = checks();
+        eventually("a check has seen it", || checks() > before + usize::from(survives_embedded_failure));
+        fs::write(node.file(if survives_embedded_failure { "broken" } else { "unused" }), "").unwrap();
+        assert_eq!(expect_failure(&mut host, 1).await, (5038, expected.to_owned()));
+    }
+}
+
 const UNKNOWN: u32 = 0x0100_0000;
 
 /// Sends a control code to the first resource. Returns the result code, the output and the output's full size.

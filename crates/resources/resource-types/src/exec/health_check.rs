@@ -90,18 +90,21 @@ impl Health {
         }
     }
 
-    /// Ignores the failed checks of a virtual machine for as long as a reboot may take.
+    /// Ignores the failed checks of a virtual machine for as long as a reboot may take, or for good if
+    /// EmbeddedFailureAction says so.
     pub(crate) fn after_grace(&self, context: &Context, result: Result<(), CheckError>) -> Result<(), CheckError> {
         let since = self.failing_since.take();
         let Err(why) = result else { return Ok(()) };
+        let is_tolerated = context.start.survives_embedded_failure;
         let since = since.unwrap_or_else(|| {
-            context.log(
-                Stream::Host,
-                &format!("its health check has to pass again within {} s: {why}", self.grace.as_secs()),
-            );
+            let line = match is_tolerated {
+                true => format!("its health check fails, which EmbeddedFailureAction tolerates: {why}"),
+                false => format!("its health check has to pass again within {} s: {why}", self.grace.as_secs()),
+            };
+            context.log(Stream::Host, &line);
             Stopwatch::start()
         });
-        let is_over = since.elapsed() >= self.grace;
+        let is_over = since.elapsed() >= self.grace && !is_tolerated;
         self.failing_since.replace(Some(since));
         if is_over { Err(why) } else { Ok(()) }
     }

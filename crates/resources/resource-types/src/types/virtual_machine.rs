@@ -23,7 +23,7 @@ use disk_fencing::{disk_to_reserve, io_options};
 use disk_image::{check_paths, read_format};
 use model::Win32Code;
 use resource_schema::Start;
-use resource_schema::types::virtual_machine::{IMAGE, TERMINATE_DELAY};
+use resource_schema::types::virtual_machine::{DEFAULT_MEMORY_MB, IMAGE, MEMORY as MEMORY_SIZE, TERMINATE_DELAY};
 use run_state::{Action, RunState, member};
 use sandbox::Sandbox;
 use std::fmt::Display;
@@ -322,7 +322,7 @@ fn arguments(start: &Start, directory: &Path, drive: &str) -> Result<Vec<String>
         ("-uuid", start.resource.to_string()),
         ("-machine", format!("{machine},accel=kvm:tcg")),
         ("-cpu", "max".into()),
-        ("-m", format!("{}M", start.dword("Memory", 1024))),
+        ("-m", format!("{}M", start.dword(MEMORY_SIZE, DEFAULT_MEMORY_MB))),
         ("-smp", start.dword("Processors", 1).to_string()),
         ("-drive", format!("file={},if=virtio,{drive}", quoted(Path::new(start.text(IMAGE).trim())))),
         ("-nic", network),

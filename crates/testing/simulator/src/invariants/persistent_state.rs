@@ -25,7 +25,10 @@ impl PersistentState {
     fn record_request(&mut self, before: &State, command: &LogCommand) {
         let LogCommand::Client(command) = command else { return };
         match command {
-            Command::Group(GroupCommand::Online { group, .. }) => self.request_group(before, group, true),
+            Command::Group(GroupCommand::Online { group, .. }) => {
+                self.request_group(before, group, true);
+                self.allow_providers(before, group);
+            }
             Command::Group(GroupCommand::Offline { group, .. } | GroupCommand::Delete { group, force: true, .. }) => {
                 self.request_group(before, group, false);
             }
@@ -56,6 +59,23 @@ impl PersistentState {
         let Ok(id) = before.resolve_group(group) else { return };
         for resource in before.config().groups.get(&id).into_iter().flat_map(|group| &group.resources) {
             self.request(before, *resource, Some(online));
+        }
+    }
+
+    /// The request starts those that the group would wait for, unless they refuse (policies 11.28).
+    fn allow_providers(&mut self, before: &State, group: &str) {
+        let config = before.config();
+        let (mut open, mut seen) = (Vec::from_iter(before.resolve_group(group).ok()), BTreeSet::new());
+        while let Some(id) = open.pop() {
+            let group = &config.groups[&id];
+            let of_its_set = config.set_of(id).into_iter().flat_map(|set| &config.group_sets[&set].depends_on);
+            let in_sets = group.depends_on_set.iter().chain(of_its_set).flat_map(|set| &config.group_sets[set].groups);
+            for provider in group.depends_on.iter().chain(in_sets).filter(|id| seen.insert(**id)) {
+                for id in config.groups[provider].resources.iter().flat_map(|id| config.with_copies(*id)) {
+                    self.requested_online.entry(id).and_modify(|online| *online = online.filter(|online| *online));
+                }
+                open.push(*provider);
+            }
         }
     }
 

@@ -238,6 +238,9 @@ pub struct Start {
     /// The resource has never been online.
     #[prost(bool, tag = "1100")]
     pub is_first_start: bool,
+    /// EmbeddedFailureAction is 0 or 1.
+    #[prost(bool, tag = "1102")]
+    pub survives_embedded_failure: bool,
     /// For the copy of a promotable agent, what the other copies are doing, as JSON.
     #[prost(string, tag = "1101")]
     pub agent_call: ::prost::alloc::string::String,

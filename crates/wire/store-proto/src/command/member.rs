@@ -12,7 +12,7 @@ use proto::error::{decode_all, decode_guid, encode_guid, required};
 use proto::{DecodeError, log as wire};
 use wire::node_command::{
     Adapters, CheckResult, CheckResults as WireCheckResults, Command as Wire, Compare, Described, Digest as WireDigest,
-    Down, HandOver, HandedOver, HookFailure as WireHookFailure, Join, MemoryCopied, MissingVolumes, RanBeside,
+    Down, HandOver, HandedOver, HookFailure as WireHookFailure, Join, Memory, MemoryCopied, MissingVolumes, RanBeside,
     Rejoin as WireRejoin, Released, Renumbered, Stopping, SwitchedOff, Thawed as WireThawed, Unreached,
 };
 
@@ -62,6 +62,9 @@ fn variant_to_wire(command: &MemberCommand) -> Wire {
         }
         MemberCommand::Described { node, incarnation, description } => {
             Wire::Described(described_to_wire(*node, *incarnation, description))
+        }
+        &MemberCommand::Memory { node, incarnation, mb } => {
+            Wire::Memory(Memory { node: node.0, incarnation: incarnation.0, mb })
         }
         MemberCommand::MissingVolumes { node, incarnation, missing } => {
             Wire::MissingVolumes(missing_volumes_to_wire(*node, *incarnation, missing))
@@ -188,6 +191,9 @@ pub(super) fn from_wire(command: wire::NodeCommand) -> Result<LogCommand, Decode
         Wire::Described(report) => described_from_wire(report)?,
         Wire::MemoryCopied(report) => memory_copied_from_wire(report)?,
         Wire::SwitchingOver(report) => switching_over_from_wire(&report)?,
+        Wire::Memory(it) => {
+            MemberCommand::Memory { node: NodeId(it.node), incarnation: Incarnation(it.incarnation), mb: it.mb }
+        }
         Wire::MissingVolumes(report) => missing_volumes_from_wire(report)?,
         Wire::Evict(node) => MemberCommand::Evict { node },
         Wire::WitnessLatencyMs(ms) => MemberCommand::WitnessLatency { ms },

@@ -73,6 +73,9 @@ pub struct Header {
     /// Cluster time of the next full hour that a failback window waits for.
     #[prost(uint64, optional, tag = "103")]
     pub next_hour_ms: ::core::option::Option<u64>,
+    /// Cluster time at which the balancer runs next.
+    #[prost(uint64, optional, tag = "1106")]
+    pub balance_at_ms: ::core::option::Option<u64>,
     /// Cluster time before which some answered requests have been forgotten.
     #[prost(uint64, tag = "400")]
     pub answers_forgotten_until_ms: u64,
@@ -193,6 +196,8 @@ pub struct Node {
     pub unterminated: ::prost::alloc::vec::Vec<::prost::bytes::Bytes>,
     #[prost(uint64, tag = "1003")]
     pub removed_at_index: u64,
+    #[prost(uint32, tag = "1106")]
+    pub memory_mb: u32,
     #[prost(message, repeated, tag = "900")]
     pub check_results: ::prost::alloc::vec::Vec<CheckResult>,
 }
@@ -821,6 +826,7 @@ pub enum MoveCause {
     /// The move is caused by `failed_resource` being cut off.
     CutOff = 450,
     Unhealthy = 900,
+    Balancing = 1106,
 }
 impl MoveCause {
     /// String value of the enum field names used in the ProtoBuf definition.
@@ -837,6 +843,7 @@ impl MoveCause {
             Self::Parked => "MOVE_CAUSE_PARKED",
             Self::CutOff => "MOVE_CAUSE_CUT_OFF",
             Self::Unhealthy => "MOVE_CAUSE_UNHEALTHY",
+            Self::Balancing => "MOVE_CAUSE_BALANCING",
         }
     }
     /// Creates an enum from field names used in the ProtoBuf definition.
@@ -850,6 +857,7 @@ impl MoveCause {
             "MOVE_CAUSE_PARKED" => Some(Self::Parked),
             "MOVE_CAUSE_CUT_OFF" => Some(Self::CutOff),
             "MOVE_CAUSE_UNHEALTHY" => Some(Self::Unhealthy),
+            "MOVE_CAUSE_BALANCING" => Some(Self::Balancing),
             _ => None,
         }
     }

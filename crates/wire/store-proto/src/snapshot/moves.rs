@@ -20,6 +20,7 @@ pub(super) fn moving_to_wire(moving: Moving) -> wire::Moving {
         MoveCause::Returning(resource) => (Wire::Returning, Some(resource)),
         MoveCause::Cancelled => (Wire::Cancelled, None),
         MoveCause::Unhealthy => (Wire::Unhealthy, None),
+        MoveCause::Balancing => (Wire::Balancing, None),
         MoveCause::CutOff(resource) => (Wire::CutOff, Some(resource)),
     };
     wire::Moving {
@@ -45,6 +46,7 @@ pub(super) fn moving_from_wire(moving: wire::Moving) -> Result<Moving, DecodeErr
         (Ok(Wire::Returning), resource) => MoveCause::Returning(required(resource, "moving.failed_resource")?),
         (Ok(Wire::Cancelled), _) => MoveCause::Cancelled,
         (Ok(Wire::Unhealthy), _) => MoveCause::Unhealthy,
+        (Ok(Wire::Balancing), _) => MoveCause::Balancing,
         (Ok(Wire::CutOff), resource) => MoveCause::CutOff(required(resource, "moving.failed_resource")?),
         (Err(_), _) => return Err(DecodeError::Invalid("moving.cause")),
     };

@@ -148,6 +148,7 @@ fn add_nodes(runtime: &mut Runtime) {
         quarantine: Some(Quarantine::Until(ClusterTime(3))),
         adapters: Some(vec![adapter()]),
         unreachable_interfaces: [NetInterfaceId(id(5))].into(),
+        memory_mb: 4096,
         missing_volumes: [(ResourceId(id(6)), "no NFS".to_owned())].into(),
     };
     runtime.nodes.insert(NodeId(1), Arc::new(node.clone()));
@@ -195,6 +196,7 @@ fn add_runtime(runtime: &mut Runtime) {
     let earlier = Some(EarlierLease { length_ms: 2_000, until: ClusterTime(9_000) });
     runtime.local = LocalTime { wall: WallTime(5), zone_offset_s: -3_600 };
     runtime.next_hour = Some(ClusterTime(3_600_000));
+    runtime.balance_at = Some(ClusterTime(1_800_000));
     let (preferred_until, level_until) = (Some(ClusterTime(120_000)), Some(ClusterTime(180_000)));
     runtime.startup = Startup { preferred_until, is_recovery: true, level: Some(1_000), level_until };
     runtime.lease = LeaseLengths { current_ms: 1_000, earlier };
@@ -255,6 +257,7 @@ fn add_groups(runtime: &mut Runtime) {
         MoveCause::Returning(ResourceId(id(3))),
         MoveCause::Cancelled,
         MoveCause::Failback,
+        MoveCause::Balancing,
     ];
     let provider = Provider::Group(GroupId(id(1)));
     let provider_wait = Some(ProviderWait { since: ClusterTime(1), provider, until: None, timed_out: true });

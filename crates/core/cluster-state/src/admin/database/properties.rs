@@ -198,7 +198,11 @@ impl State {
                     ResourceState::Online | ResourceState::OnlinePending | ResourceState::OfflinePending
                 )
             });
-        let at_start = |name: &String| READ_AT_START.contains(&name.as_str());
+        let can_embed = self.is_machine(*id) || self.type_of(object).is_none();
+        let at_start = |name: &String| {
+            READ_AT_START.contains(&name.as_str())
+                || name == "EmbeddedFailureAction" && can_embed && self.config.guards_planned_moves()
+        };
         match scope {
             PropertyScope::Private if running && self.applies_while_online(*id, changed) => Reply::Done,
             PropertyScope::Private if running => Reply::Stored,

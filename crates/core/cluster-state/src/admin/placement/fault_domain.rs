@@ -13,6 +13,7 @@ use api::keys::{self, Object};
 use model::Message;
 use model::ObjectKind;
 use model::{FaultDomainId, FaultDomainType, NodeId, Refused, Value, Win32Code, fold, message, name};
+use std::collections::BTreeSet;
 
 const PREFERRED_SITE: &str = "PreferredSite";
 
@@ -145,9 +146,36 @@ impl Apply<'_> {
         self.record_change(&object, "policies 9.40", text);
         Ok(Reply::Done)
     }
+
+    /// Puts the nodes that are in no fault domain into the sites of their subnets (policies 9.58).
+    pub(crate) fn assign_sites(&mut self) {
+        let config = &self.state.config;
+        if !config.cluster.assigns_sites || !config.guards_planned_moves() {
+            return;
+        }
+        let homeless = config.nodes.values().filter(|node| node.fault_domain.is_none());
+        let found = homeless.filter_map(|node| Some((node.name.clone(), self.state.site_by_subnet(node.id)?)));
+        for (node, site) in Vec::from_iter(found) {
+            let site = self.state.config.fault_domains[&site].name.clone();
+            self.move_domain(&node, Some(&site)).unwrap_or_else(|refusal| panic!("a site holds nodes: {refusal}"));
+        }
+    }
 }
 
 impl State {
+    /// While only one site has nodes, a network that spans sites would look like its own.
+    fn site_by_subnet(&self, node: NodeId) -> Option<FaultDomainId> {
+        let interfaces = || self.config.interfaces.values();
+        let only = |sites: BTreeSet<FaultDomainId>| sites.first().copied().filter(|_| sites.len() == 1);
+        let site_of_network = |network| {
+            let members = interfaces().filter(|it| it.network == network);
+            only(members.filter_map(|it| self.config.site_of_node(it.node)).collect())
+        };
+        let in_use = BTreeSet::from_iter(self.config.nodes.keys().filter_map(|node| self.config.site_of_node(*node)));
+        let own = interfaces().filter(|it| it.node == node).filter_map(|it| site_of_network(it.network));
+        only(own.collect()).filter(|_| in_use.len() > 1)
+    }
+
     /// Validates a node's FaultDomainId: the id of a fault domain, or empty. Fails with 5994.
     pub(crate) fn check_fault_domain_id(&self, value: Option<&Value>) -> Result<(), Refused> {
         let known = match value {

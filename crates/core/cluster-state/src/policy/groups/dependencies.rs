@@ -21,6 +21,7 @@ use api::keys::Object;
 use imbl::OrdMap;
 use model::message::NamedObject;
 use model::{ClusterTime, GroupId, GroupSetId, GroupState, Message, message};
+use std::collections::BTreeSet;
 use std::sync::Arc;
 
 /// The StartupSetting under which a group counts as soon as it is pending. With any other value it must be online.
@@ -342,6 +343,30 @@ impl State {
         let global = order.global.iter().filter(move |_| !is_global);
         let sets = group.depends_on_set.iter().chain(of_set).chain(global).copied().map(Provider::Set);
         group.depends_on.iter().copied().map(Provider::Group).chain(sets).filter(|_| !group.core)
+    }
+
+    /// Returns the groups that nobody has asked to run, and that this one would wait for, directly or not. A global set
+    /// is left alone, because no group has named it (policies 11.28).
+    pub(crate) fn providers_to_start(&self, group: GroupId) -> Vec<GroupId> {
+        let is_missed = |set| {
+            !self.config.group_dependencies.global.contains(&set)
+                && self.group_set_runtime(set).readiness == Readiness::No
+        };
+        let (mut open, mut seen, mut found) = (vec![group], BTreeSet::from([group]), Vec::new());
+        while let Some(dependent) = open.pop() {
+            let groups = self.providers_of(dependent).flat_map(|provider| match provider {
+                Provider::Group(id) => vec![id],
+                Provider::Set(id) if is_missed(id) => Vec::from_iter(self.config.group_set(id).groups.iter().copied()),
+                Provider::Set(_) => Vec::new(),
+            });
+            for id in groups.filter(|id| self.group_state(*id) != GroupState::Online && seen.insert(*id)) {
+                let is_requested = self.config.group(id).persistent_online
+                    && (self.config.is_template(id) || self.group_desired_online(id));
+                found.extend((!is_requested).then_some(id));
+                open.push(id);
+            }
+        }
+        found
     }
 
     fn provider_status(&self, group: GroupId) -> Option<ProviderStatus> {

@@ -178,6 +178,24 @@ impl State {
             && !self.private_sz(machine, DOMAIN_XML).is_some_and(|xml| xml.contains("</tpm>"))
     }
 
+    /// Returns whether the group has one machine, and nothing in it has to restart for a move.
+    pub(crate) fn moves_without_restart(&self, group: GroupId) -> bool {
+        let others = self.resources_of(group).iter().filter(|id| !self.is_bare_disk(**id));
+        matches!(Vec::from_iter(others)[..], [&machine] if self.can_migrate(machine, MoveCause::Balancing)
+            && self.may_stay(machine, MoveCause::Balancing)
+            && self.expected_copy_failure(machine).is_none())
+    }
+
+    /// Returns whether a machine of the group runs, on a node that is not stopping.
+    pub(crate) fn can_keep_machine(&self, group: GroupId) -> bool {
+        let is_running = |id: &ResourceId| self.is_machine(*id) && self.resource(*id).state == ResourceState::Online;
+        self.resources_of(group).iter().any(is_running) && !self.is_about_to_stop(self.group(group).owner)
+    }
+
+    pub(crate) fn is_machine(&self, resource: ResourceId) -> bool {
+        self.config.built_in_type(&self.config.resource(resource).type_name).is_some_and(|known| known.migrates)
+    }
+
     /// Returns why the copy of the machine's memory will fail, if that is known beforehand.
     pub(crate) fn expected_copy_failure(&self, machine: ResourceId) -> Option<&'static str> {
         let Value::MultiSz(listed) = self.explicit_private(machine, SNAPSHOTS)? else { return None };
@@ -212,9 +230,9 @@ impl State {
     fn can_migrate(&self, resource: ResourceId, why: MoveCause) -> bool {
         let type_of = |id: ResourceId| self.config.built_in_type(&self.config.resource(id).type_name);
         let is_storage = |id: ResourceId| type_of(id).is_some_and(|known| known.class == ResourceClass::Storage);
-        (why.is_on_request() || why == MoveCause::Unhealthy)
+        (why.is_on_request() || matches!(why, MoveCause::Unhealthy | MoveCause::Balancing))
             && self.resource(resource).state == ResourceState::Online
-            && type_of(resource).is_some_and(|known| known.migrates)
+            && self.is_machine(resource)
             && self.with_providers(resource).into_iter().all(|id| !is_storage(id) || self.is_bare_disk(id))
     }
 

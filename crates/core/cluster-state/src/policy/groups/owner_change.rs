@@ -235,6 +235,7 @@ impl Apply<'_> {
                 let because = message!(ItPrefersThatNode);
                 MoveReason { level: Level::Information, rule: "policies 7.4", because, refused }
             }
+            MoveCause::Balancing => information("policies 9.56", message!(ThatNodeHasMoreRoom), refused),
             MoveCause::Unhealthy => match self.state.restart_that_moves(group) {
                 Some(because) => information("policies 33.9", because, refused),
                 None if self.state.depends_only_on_copies(group) => MoveReason {

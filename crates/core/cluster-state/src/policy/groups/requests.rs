@@ -16,10 +16,32 @@ use model::flags::{MoveFlags, OfflineGroupFlags, OnlineGroupFlags};
 use model::{GroupId, NodeId, Refused, ResourceId, ResourceState, Win32Code, message};
 
 impl Apply<'_> {
-    /// Brings all resources of the group online, providers first, on `node` if given. Refuses with 87, 5012, 5023,
-    /// 5959, 5960, 5005, 70, 5071. Nothing here blocks: the caller implements SYNCHRONOUS.
-    pub(crate) fn online_group(&mut self, group: GroupId, node: Option<NodeId>, flags: u32) -> Result<Reply, Refused> {
-        let flags = OnlineGroupFlags::from_bits(flags)?;
+    /// Brings the group online, on `node` if given, and the groups that it starts after (policies 11.28). Refuses with
+    /// 87, 5012, 5023, 5959, 5960, 5005, 70, 5071. Nothing here blocks: the caller implements SYNCHRONOUS.
+    pub(crate) fn online_group(&mut self, group: GroupId, node: Option<NodeId>, bits: u32) -> Result<Reply, Refused> {
+        let flags = OnlineGroupFlags::from_bits(bits)?;
+        let starts_providers = self.state.config.guards_planned_moves();
+        let is_alone = flags.has(OnlineGroupFlags::WITHOUT_PROVIDERS);
+        if is_alone && !starts_providers {
+            return Err(OnlineGroupFlags::refuse(OnlineGroupFlags::WITHOUT_PROVIDERS.bits()));
+        }
+        let reply = self.online_one_group(group, node, flags)?;
+        if starts_providers && !is_alone && reply == Reply::Pending {
+            for provider in self.state.providers_to_start(group) {
+                // If a provider cannot start, the wait of its dependent names it.
+                drop(self.online_one_group(provider, None, OnlineGroupFlags::NONE));
+            }
+        }
+        Ok(reply)
+    }
+
+    /// Brings all resources of the group online, providers first.
+    fn online_one_group(
+        &mut self,
+        group: GroupId,
+        node: Option<NodeId>,
+        flags: OnlineGroupFlags,
+    ) -> Result<Reply, Refused> {
         if self.state.config.is_template(group) && node.is_none() {
             self.state.check_not_stopping_for_shutdown(group)?;
             return Ok(self.request_template(group, true));

@@ -331,7 +331,7 @@ impl State {
         Err(Refused::new(Win32Code::ERROR_HOST_NODE_NOT_AVAILABLE, message).next("quorate node list"))
     }
 
-    pub(super) fn accepts_groups(&self, node: NodeId) -> bool {
+    pub(crate) fn accepts_groups(&self, node: NodeId) -> bool {
         self.runtime.nodes.get(&node).is_some_and(|node| node.state == NodeState::Up && !node.stopping)
     }
 

@@ -36,6 +36,7 @@ impl NodeRuntime {
             adapters: None,
             unreachable_interfaces: BTreeSet::new(),
             missing_volumes: BTreeMap::new(),
+            memory_mb: 0,
             check_results: imbl::OrdMap::new(),
             quarantine: None,
             removed: None,
@@ -55,6 +56,7 @@ impl NodeRuntime {
             avoid_placement: self.avoid_placement,
             unclean_exits: std::mem::take(&mut self.unclean_exits),
             quarantine: self.quarantine,
+            memory_mb: self.memory_mb,
             generation: self.generation,
             survived_pauses: self.survived_pauses,
             host: self.host.take(),
@@ -154,6 +156,7 @@ impl Apply<'_> {
         }
         self.dirty.extend(self.state.groups_in(StartKind::ForNode));
         self.dirty.extend(self.state.groups_failing_back_to(node));
+        self.balance_after_join();
     }
 
     /// Ends or isolates an incarnation whose lease the leader has waited out (leases 6, 32). Ignored unless it is the

@@ -8,6 +8,7 @@ pub(crate) mod hand_over;
 mod host;
 pub(crate) mod isolation;
 pub(crate) mod lifecycle;
+mod memory;
 pub(crate) mod pauses;
 pub(crate) mod quarantine;
 pub(crate) mod resume;

@@ -74,28 +74,27 @@ impl State {
         if needed.is_zero() {
             return None;
         }
-        let offered = self.config.nodes.get(&node)?.offered;
         let used = self.runtime.occupancy.used_by_others(node, self.allocation(group));
-        self.capacity_shortfall(needed, offered, used)
+        self.capacity_shortfall(needed, node, used)
     }
 
     /// Like [`State::lacks_capacity`], assuming that other groups on the node release `freed`.
     pub(crate) fn lacks_capacity_without(&self, group: GroupId, node: NodeId, freed: Needs) -> Option<Unsuitable> {
         let needed = self.config.demands.get(&group)?.needs;
-        let offered = self.config.nodes.get(&node)?.offered;
         let mut used = self.runtime.occupancy.used_by_others(node, self.allocation(group));
         used -= freed;
-        self.capacity_shortfall(needed, offered, used)
+        self.capacity_shortfall(needed, node, used)
     }
 
-    fn capacity_shortfall(&self, needed: Needs, offered: Needs, used: Needs) -> Option<Unsuitable> {
+    fn capacity_shortfall(&self, needed: Needs, node: NodeId, used: Needs) -> Option<Unsuitable> {
         let options = self.config.cluster.placement_options;
-        let short = |of, unit, needed: u64, offered: u64, used: u64| {
-            let free = offered.saturating_sub(used);
-            (needed > 0 && offered > 0 && needed > free).then_some(Unsuitable::LacksCapacity { of, unit, free, needed })
+        let short = |of, unit, needed: u64, offered: Option<u64>, used: u64| {
+            let free = offered?.saturating_sub(used);
+            (needed > free).then_some(Unsuitable::LacksCapacity { of, unit, free, needed })
         };
-        let memory = || short("memory", "MB", needed.memory_mb, offered.memory_mb, used.memory_mb);
-        let cpu = || short("CPU", "%", needed.cpu_percent, offered.cpu_percent, used.cpu_percent);
+        let cpu_offered = Some(self.config.nodes.get(&node)?.offered.cpu_percent).filter(|percent| *percent > 0);
+        let memory = || short("memory", "MB", needed.memory_mb, self.memory_offered(node), used.memory_mb);
+        let cpu = || short("CPU", "%", needed.cpu_percent, cpu_offered, used.cpu_percent);
         let memory = if options & option::IGNORE_MEMORY == 0 { memory() } else { None };
         memory.or_else(|| if options & option::IGNORE_CPU == 0 { cpu() } else { None })
     }
@@ -119,11 +118,10 @@ impl State {
         let needs = |group| self.config.demands.get(&group).map_or_else(Needs::default, |demands| demands.needs);
         let mut needed = needs(companion);
         needed += needs(group);
-        let offered = self.config.nodes.get(&node)?.offered;
         let mut used = self.runtime.occupancy.used_by_others(node, self.allocation(companion));
         if let Some(own) = self.allocation(group) {
             used -= own.needs_of(node);
         }
-        self.capacity_shortfall(needed, offered, used)
+        self.capacity_shortfall(needed, node, used)
     }
 }

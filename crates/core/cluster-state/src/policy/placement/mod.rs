@@ -13,6 +13,7 @@
 //! two nodes.
 
 pub(crate) mod affinity;
+mod balancer;
 mod constraints;
 mod eligibility;
 mod health;
@@ -218,7 +219,10 @@ impl State {
 
     /// Returns whether a drain that finds no node leaves the group running, instead of parking it.
     pub(crate) fn has_reason_to_stay(&self, group: GroupId) -> bool {
-        self.config.nodes.keys().any(|node| self.reason_to_stay(group, *node).is_some())
+        let waits_for_room = self.config.guards_planned_moves() && self.can_keep_machine(group);
+        let lacks_room =
+            |node| waits_for_room && self.accepts_groups(node) && self.lacks_capacity(group, node).is_some();
+        self.config.nodes.keys().any(|node| self.reason_to_stay(group, *node).is_some() || lacks_room(*node))
     }
 
     fn obstacle_at(&self, group: GroupId, entry: &RosterEntry, ignore_rules: bool) -> Option<Unsuitable> {

@@ -226,6 +226,12 @@ impl Apply<'_> {
         let (old, new) = (&before.cluster, Arc::clone(&config.cluster));
         let options = old.placement_options != new.placement_options;
         let enforced = old.enforced_anti_affinity != new.enforced_anti_affinity;
+        if old.balancer_mode != new.balancer_mode {
+            self.set_balancing_time(None);
+        }
+        if old.balancer_mode != new.balancer_mode || nodes_changed {
+            self.schedule_balancing();
+        }
         if domains || nodes_changed {
             self.refresh_roster();
             self.dirty.extend(self.state.config.templates.iter().filter(|_| self.state.has_site_rules()));

@@ -83,6 +83,9 @@ impl Apply<'_> {
             });
             self.time_first_start(id, report.ages);
             self.finish_migration(id, start_ms);
+            if self.state.config.resource(id).demands.needs.memory_mb > 0 {
+                self.schedule_balancing();
+            }
         }
     }
 

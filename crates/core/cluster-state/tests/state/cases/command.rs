@@ -146,6 +146,10 @@ fn node(world: &mut World, tokens: &mut Tokens) -> Parsed<LogCommand> {
         "checks" => node_checks::results(world, world.node(&name)?, tokens),
         "replica" => super::replicas::command(world, world.node(&name)?, tokens)?,
         "hook-failed" => node_checks::hook_failure(world, world.node(&name)?, tokens)?,
+        "has-memory" => {
+            let (node, mb) = (world.node(&name)?, tokens.next("MB")?.parse().map_err(|_| "memory is a number")?);
+            MemberCommand::Memory { node, incarnation: world.incarnation(node, false), mb }
+        }
         "lacks-volumes" => volumes::lacks(world, world.node(&name)?, tokens)?,
         "evict" => MemberCommand::Evict { node: name },
         "digest" => digest(world, world.node(&name)?, tokens)?,
@@ -345,13 +349,14 @@ fn report(world: &World, tokens: &mut Tokens) -> Parsed<LogCommand> {
     Ok(LogCommand::Reports(checkpoints::with_files(reports)))
 }
 
-/// `online|offline|move|cancel group NAME [on|to NODE] [flags N] [with TYPE VALUE]`,
+/// `online|offline|move|cancel group NAME [alone] [on|to NODE] [flags N] [with TYPE VALUE]`,
 /// `online|offline|restart|fail|maintain|unmaintain resource NAME [flags N]`
 fn operate(verb: &str, tokens: &mut Tokens) -> Parsed {
     let kind = tokens.next("group or resource")?;
     let name = tokens.next("a name")?;
+    let alone = if tokens.accept("alone") { model::flags::OnlineGroupFlags::WITHOUT_PROVIDERS.bits() } else { 0 };
     let node = tokens.value_after("on")?.or(tokens.value_after("to")?);
-    let flags = number_after(tokens, "flags")?;
+    let flags = number_after(tokens, "flags")? | alone;
     let command = match (verb, kind.as_str()) {
         ("online", "group") => Command::Group(GroupCommand::Online { group: name, node, flags }),
         ("offline", "group") => Command::Group(GroupCommand::Offline { group: name, flags }),

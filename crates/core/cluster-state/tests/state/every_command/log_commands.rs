@@ -66,6 +66,7 @@ impl Generator<'_> {
             3 => MemoryCopied { node, incarnation, resource, attempt, problem: self.pick(["", "", "no route"]).into() },
             2 => SwitchingOver { node, incarnation, resource, attempt },
             1 => MissingVolumes { node, incarnation, missing: self.some(|this| (this.resource_id(), this.text())) },
+            1 => Memory { node, incarnation, mb: self.pick([0, 1_500, 4_096, u32::MAX]) },
             1 => Renumbered { node, address: format!("{}:3343", self.text()) },
             3 => Evict { node: self.name(ObjectKind::Node) },
             1 => WitnessLatency { ms: self.number() },

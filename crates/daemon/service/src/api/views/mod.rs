@@ -137,6 +137,10 @@ pub fn group(state: &State, group: &GroupConfig, causes: &GroupCauses) -> wire::
         failover_count: runtime.map_or(0, |runtime| runtime.failovers.len() as u32),
         reason: outage.unwrap_or_else(|| state.group_cause(group.id, causes)),
         core: group.core,
+        copy_of: match config.kind(group.id) {
+            cluster_state::config::GroupKind::Copy { template, .. } => group_name(state, template),
+            _ => String::new(),
+        },
         drained_from: runtime
             .and_then(|runtime| runtime.drained_from)
             .map(|node| node_name(state, node))

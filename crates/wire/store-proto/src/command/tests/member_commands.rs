@@ -83,6 +83,7 @@ pub(super) fn member() -> impl Strategy<Value = LogCommand> {
         service_commands::memory_copied(),
         (node_id(), incarnation(), vec((resource_id(), text()), 0..3))
             .prop_map(|(node, incarnation, missing)| MissingVolumes { node, incarnation, missing }),
+        (node_id(), incarnation(), any::<u32>()).prop_map(|(node, incarnation, mb)| Memory { node, incarnation, mb }),
         text().prop_map(|node| Evict { node }),
         check_results(),
         replica_command(),

@@ -1,0 +1,50 @@
+//! The memory that each node reports, and how much of it groups may use (policies 9.54).
+
+use crate::apply::Apply;
+use crate::outcome::Reply;
+use crate::state::State;
+use api::keys::Object;
+use model::{Incarnation, NodeId, Refused};
+
+/// The node itself gets this, and a share of all memory for page tables and for QEMU.
+const RESERVED_MB: u64 = 256;
+const RESERVED_SHARE: u64 = 32;
+
+impl Apply<'_> {
+    pub(crate) fn set_memory(&mut self, node: NodeId, incarnation: Incarnation, mb: u32) -> Result<Reply, Refused> {
+        if self.state.is_active(node, incarnation) && self.state.lacks_memory_report(node, mb) {
+            self.change_node(node, |runtime| runtime.memory_mb = mb);
+            self.obstacles_changed = true;
+            self.retry_drains();
+            self.dirty.extend(self.state.runtime.parked.iter().copied());
+            self.schedule_balancing();
+        }
+        Ok(Reply::Done)
+    }
+}
+
+impl State {
+    /// Returns whether the memory that the object needs follows from its private properties.
+    pub(crate) fn has_derived_needs(&self, object: &Object) -> bool {
+        let Object::Resource(id) = object else { return false };
+        self.config.guards_planned_moves() && self.config.resources.contains_key(id) && self.is_machine(*id)
+    }
+
+    /// Returns whether the node should report that it has this much memory.
+    pub fn lacks_memory_report(&self, node: NodeId, mb: u32) -> bool {
+        self.config.guards_planned_moves() && self.runtime.nodes.get(&node).is_some_and(|it| it.memory_mb != mb)
+    }
+
+    /// Returns the MB that the node's groups may need in total; `None` if there is no limit.
+    pub fn memory_offered(&self, node: NodeId) -> Option<u64> {
+        let installed = u64::from(self.runtime.nodes.get(&node)?.memory_mb);
+        match self.config.nodes.get(&node)?.offered.memory_mb {
+            // A new node has no room until its first report. Otherwise all waiting machines would start there.
+            0 if self.runtime.nodes.values().any(|it| it.memory_mb > 0) => {
+                Some(installed.saturating_sub(RESERVED_MB + installed / RESERVED_SHARE))
+            }
+            0 => None,
+            offered => Some(offered),
+        }
+    }
+}
