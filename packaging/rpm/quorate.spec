@@ -62,6 +62,7 @@ fi
 /usr/lib/systemd/system/*
 /usr/lib64/lib*
 /usr/lib64/pkgconfig/*
+/usr/local/share/powershell/Modules/FailoverClusters
 /usr/share/bash-completion/completions/*
 /usr/share/fish/vendor_completions.d/*
 /usr/share/zsh/site-functions/*

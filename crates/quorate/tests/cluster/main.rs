@@ -12,6 +12,7 @@ mod lifecycle;
 mod manual;
 mod mirror;
 mod monitoring;
+mod powershell;
 mod readme;
 mod resources;
 mod security;
