@@ -17,7 +17,7 @@ if ($Url) {
     $env:NO_PROXY, $env:PATH = '127.0.0.1', '/usr/bin:/bin'
     $secret = [Net.NetworkCredential]::new('', $Token).SecurePassword
     Test-Case 'a connection needs trust and a token' {
-        Assert-Error '^1722' { Connect-Cluster $Url -Token $secret }
+        Assert-Error '^1722.*-Certificate' { Connect-Cluster $Url -Token $secret }
         Assert-Error '^(5|1326|1244) ' { Connect-Cluster $Url -Token ([Net.NetworkCredential]::new('', 'wrong').SecurePassword) -Certificate $Certificate }
         Assert-Error 'https' { Connect-Cluster $Url.Replace('https', 'http') -Token $secret }
     }
@@ -94,10 +94,13 @@ Test-Case 'a group' {
     Assert-Equal ($group | Get-ClusterOwnerNode).OwnerNodes 'n3 n1'
     $group | Set-ClusterOwnerNode -Owners ''
     Assert-Equal (Get-ClusterOwnerNode -Group Shop).OwnerNodes.Count 0
+    $group.AntiAffinityClassNames = 'shops'
+    $group.AntiAffinityClassNames = ''
+    Assert-Equal $group.AntiAffinityClassNames.Count 0
     $group.Name = 'Store'
     Assert-Equal ('Store' | Stop-ClusterGroup).State Offline
     Assert-Error 'NonInteractive' { Remove-ClusterGroup Store -RemoveResources }
-    Assert-Error '^145' { Remove-ClusterGroup Store -Force }
+    Assert-Error '^145.*-RemoveResources' { Remove-ClusterGroup Store -Force }
     $group | Remove-ClusterGroup -RemoveResources -Confirm:$false
     Assert-Error '^5013' { Get-ClusterGroup Store }
 }
@@ -131,13 +134,14 @@ Test-Case 'resources' {
     Assert-Equal (Suspend-ClusterResource $first).MaintenanceMode True
     Assert-Equal ($first | Resume-ClusterResource).MaintenanceMode False
     $first | Set-ClusterParameter StartupTime 200 -WarningVariable warned -WarningAction SilentlyContinue
-    Assert-Equal ($warned -match 'restart the resource').Count 1
+    Assert-Equal ($warned -match 'Billing app; restart the resource').Count 1
     Assert-Equal (Stop-ClusterResource $first).State Offline
     Remove-ClusterGroup Billing, Other -RemoveResources -Force
 }
 
 Test-Case 'parameters' {
     $resource = Add-Sleeper Settings
+    Assert-Error '-Create' { $resource | Set-ClusterParameter ComandLine true }
     $resource | Set-ClusterParameter Environment 'A=1,2'
     Assert-Equal (($resource | Get-ClusterParameter Environment).Value -join '|') 'A=1,2'
     Assert-Error '' { $resource | Set-ClusterParameter -Multiple @{ CommandLine = 'true'; StartupTime = 'soon' } }
@@ -231,7 +235,7 @@ Test-Case 'reports' {
     Assert-Equal ($report.Name, (Get-Content -Raw $report).Contains("<td>$check</td>")) 'checked.htm True'
     Assert-Error 'no test' { Test-Cluster -Include Inventory }
     Assert-Error 'not tested' { Test-Cluster n9 }
-    $files = Get-ClusterLog -TimeSpan 60
+    $files = Get-ClusterLog -TimeSpan 60 -Destination logs
     Assert-Equal $files.Name 'n1_cluster.log n2_cluster.log n3_cluster.log'
     Assert-Equal ((Get-Content -Raw $files[1]) -match '\d{4}/\d\d/\d\d-[\d:.]+ INFO  n2 was resumed') True
 }

@@ -257,7 +257,8 @@ pub(crate) async fn resource(
         return Ok(now);
     }
     let view = ResourceView::from(now);
-    let reason = view.status_text.as_deref().map_or(String::new(), |reason| format!(": {reason}"));
+    let waiting = session.client.group(&view.group_id).await.ok().map(|it| it.waiting).filter(|it| !it.is_empty());
+    let reason = view.status_text.clone().or(waiting).map_or(String::new(), |reason| format!(": {reason}"));
     let message = format!("Resource {} did not {}; {}{reason}", view.name, goal.verb(), resource_state(&view));
     let provider_failed = Win32Code::ERROR_CLUSTER_RESOURCE_PROVIDER_FAILED;
     if view.status_code == provider_failed.number() {

@@ -127,7 +127,7 @@ function ConvertFrom-Property([Collections.IDictionary]$Property) {
 function ConvertTo-Property([object]$Value, [string]$Syntax) {
     if ($null -eq $Value) { return $null }
     if ($Value -is [byte[]]) { return [Convert]::ToHexString($Value) }
-    if ($Syntax -eq 'MULTI_SZ' -or $Value -is [Collections.IList]) { return , [string[]]@($Value) }
+    if ($Syntax -eq 'MULTI_SZ' -or $Value -is [Collections.IList]) { return , [string[]]@(if ('' -ne $Value) { $Value }) }
     if ($Value -is [enum] -or $Value -is [bool]) { return [int]$Value }
     # PowerShell reads 0xFFFFFFFF as -1.
     if ($Value -is [int] -and $Value -lt 0) { return $Value -band 0xFFFFFFFFL }
@@ -150,8 +150,12 @@ function Get-CommonProperty([ClusterObject]$Object, [string]$Name) {
 
 function Set-CommonProperty([ClusterObject]$Object, [string]$Name, [object]$Value, [string]$Syntax) {
     $parameters = @{ properties = @{ $Name = ConvertTo-Property $Value $Syntax } }
-    $null = Send-Request (Get-ObjectConnection $Object) PATCH (@(Get-ObjectPath $Object) + 'properties') $parameters
+    Write-RestartWarning $Object (Send-Request (Get-ObjectConnection $Object) PATCH (@(Get-ObjectPath $Object) + 'properties') $parameters)
     Update-Object $Object
+}
+
+function Write-RestartWarning([ClusterObject]$Object, [object]$Result) {
+    if ($Result.code -eq 5024) { Write-ClusterWarning $Result.message.Replace(@(Get-ObjectPath $Object)[-1], "$Object") }
 }
 
 function Rename-Object([ClusterObject]$Object, [string]$Name) {

@@ -132,7 +132,9 @@ function Edit-Object([ClusterObject]$Object, [string]$Method, [string]$Route, [h
     try { $isDone = @(Send-Change (Get-ObjectConnection $Object) $Method (@(Get-ObjectPath $Object) + $Route) $Parameters $Object).Count }
     catch {
         # The end of -Wait is no error while the work goes on.
-        $isDone = $_.Exception.NativeErrorCode -eq 1460 -and (Get-Argument Wait) -is [int] -and (Read-Again $Result).State -like '*Pending'
+        $now = if ($_.Exception.NativeErrorCode -eq 1460 -and (Get-Argument Wait) -is [int]) { Read-Again $Result }
+        if ($now.State -eq 'Failed') { throw (New-ClusterError 5038 """$now"" has failed: $($now.GetRow().status_text ?? $now.GetRow().reason)" ERROR_RESOURCE_FAILED) }
+        $isDone = $now.State -like '*Pending' -or ($now -and $now.GetRow().waiting)
         if (-not $isDone) { throw }
     }
     if ($isDone) { Read-Again $Result }

@@ -30,7 +30,7 @@ function New-ClusterError([int]$Code, [string]$Message, [string]$Name, [ErrorCat
 function New-UsageError([string]$Message) { New-ClusterError 87 $Message ERROR_INVALID_PARAMETER InvalidArgument }
 
 function ConvertTo-ClusterError([Collections.IDictionary]$Failure) {
-    $message = $Failure.message + $(if ($Failure.next) { " (next: $($Failure.next))" })
+    $message = $Failure.message.Replace('within --timeout', 'in time') + $(if ($Failure.next) { " (next: $($Failure.next))" })
     if ($Failure.outcome -eq 'unknown') { return New-ClusterError $Failure.code $message OutcomeUnknown OperationTimeout }
     New-ClusterError $Failure.code $message $Failure.name $(if ($Failure.name -like '*_NOT_FOUND') { 'ObjectNotFound' } else { 'InvalidOperation' })
 }
@@ -47,10 +47,8 @@ function Send-Request([hashtable]$Connection, [string]$Method, [string[]]$Path, 
         else { $body[$entry.Key] = $value }
     }
     $json = $body.Count ? (ConvertTo-Json $body -Depth 4 -Compress) : ''
-    $result = if ($Connection.Client) { Send-HttpRequest $Connection $Method $Path ($query -join '&') $json }
+    if ($Connection.Client) { Send-HttpRequest $Connection $Method $Path ($query -join '&') $json }
     else { Invoke-Quorate $Connection.Cluster (@('request', '--', $Method, ($query -join '&')) + $Path) $json }
-    if ($result -is [Collections.IDictionary] -and $result.code -eq 5024) { Write-ClusterWarning $result.message }
-    $result
 }
 
 # PowerShell's own call of a program would expand wildcards and ~ in the arguments.
@@ -87,6 +85,9 @@ function Send-HttpRequest([hashtable]$Connection, [string]$Method, [string[]]$Pa
         if (-not $sent.IsCompletedSuccessfully) {
             $wasSent = $sent.Exception.InnerException.HttpRequestError -notin 'NameResolutionError', 'ConnectionError', 'SecureConnectionError'
             $message = "$($Connection.Uri) does not answer: $($sent.Exception.GetBaseException().Message)"
+            if ($sent.Exception.InnerException.HttpRequestError -eq 'SecureConnectionError') {
+                $message = "$($Connection.Uri) is not trusted: give -Certificate the output of ""quorate web ca-certificate"", and use a name of the node"
+            }
             $outcome = $wasSent -and $Method -ne 'GET' ? 'unknown' : 'refused'
             throw (ConvertTo-ClusterError @{ code = 1722; name = 'RPC_S_SERVER_UNAVAILABLE'; message = $message; outcome = $outcome })
         }

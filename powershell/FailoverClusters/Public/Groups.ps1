@@ -157,7 +157,16 @@ function Remove-ClusterGroup {
         [Parameter(ValueFromPipeline)][ValidateNotNull()][object]$InputObject,
         [ValidateNotNullOrEmpty()][string]$Cluster
     )
-    process { Invoke-OnTarget $PSCmdlet Group $Name { param($group) Remove-Object $group @{ force = $RemoveResources } } }
+    process {
+        Invoke-OnTarget $PSCmdlet Group $Name {
+            param($group)
+            try { Remove-Object $group @{ force = $RemoveResources } }
+            catch {
+                if ($_.Exception.NativeErrorCode -ne 145 -or $RemoveResources) { throw }
+                throw (New-ClusterError 145 "Group ""$group"" has resources, which -RemoveResources would stop and delete too" ERROR_DIR_NOT_EMPTY)
+            }
+        }
+    }
 }
 
 <#

@@ -55,12 +55,13 @@ function Set-Parameters([ClusterObject]$Holder, [Collections.IDictionary]$Values
     foreach ($property in Get-Properties $Holder -Private) { $syntaxes[$property.name] = $property.syntax }
     foreach ($name in $Values.Keys) {
         if ($null -eq $Values[$name] -and -not $Delete) { throw (New-UsageError "$name has no value; -Delete resets it") }
+        if (-not $syntaxes[$name] -and -not $Create) { throw (New-ClusterError 2 """$Holder"" has no parameter $name; -Create adds it" ERROR_FILE_NOT_FOUND ObjectNotFound) }
         $properties[$name] = $Delete ? $null : (ConvertTo-Property $Values[$name] $syntaxes[$name])
     }
     $types = @(if ($Create) { $Values.Keys | Where-Object { -not $syntaxes[$_] } | ForEach-Object { Get-NewSyntax $Values[$_] } | Select-Object -Unique })
     if ($types.Count -gt 1) { throw (New-UsageError 'Parameters that are created together need the same type') }
     $parameters = @{ private = $true; properties = $properties; type = $types[0] }
-    $null = Send-Change (Get-ObjectConnection $Holder) PATCH (@(Get-ObjectPath $Holder) + 'properties') $parameters $Holder
+    Write-RestartWarning $Holder (Send-Change (Get-ObjectConnection $Holder) PATCH (@(Get-ObjectPath $Holder) + 'properties') $parameters $Holder)
 }
 
 <#

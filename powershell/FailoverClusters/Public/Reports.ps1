@@ -66,6 +66,7 @@ function Get-ClusterLog {
 
 function Write-Report([string]$Path, [string[]]$Lines) {
     $file = $Cmdlet.GetUnresolvedProviderPathFromPSPath($Path)
+    $null = [IO.Directory]::CreateDirectory((Split-Path $file))
     [IO.File]::WriteAllLines($file, [string[]]($Lines ?? @()))
     [IO.FileInfo]$file
 }

@@ -1,12 +1,16 @@
 //! Waits for the outcome of an operation: its object reaches the goal, or stops changing short of it.
 
-use crate::{Client, GroupView, ResourceView};
+use crate::{Client, GroupSetView, GroupView, ResourceView};
 use model::{GroupState, ObjectKind, Refusal, ResourceState};
+use std::collections::{BTreeMap, BTreeSet};
 use std::time::{Duration, Instant};
 
 /// An object that stays this long in a stable state other than the goal is considered stuck there. This is longer than
 /// the default RestartDelay.
 const STALL_TIMEOUT: Duration = Duration::from_secs(2);
+
+/// A bit of a group's StatusInformation.
+const WAITING_FOR_DEPENDENCIES: u64 = 0x1000;
 
 /// The rules by which a group waits for its dependents or for notifications.
 const DEFERRAL_RULES: [&str; 3] = ["policies 11.27", "policies 33.8", "policies 34.5"];
@@ -61,13 +65,43 @@ impl Client {
 }
 
 async fn waits_for_pending_provider(client: &Client, group: &GroupView) -> bool {
-    // The group itself comes last, because it starts the moment that its provider is online.
-    for name in group.depends_on.iter().chain([&group.id]).filter(|_| !group.waiting.is_empty()) {
-        let is_changing =
-            |it: GroupView| it.state() == GroupState::Pending || it.id == group.id && it.state != group.state;
-        if client.group(name).await.is_ok_and(is_changing) {
+    if group.waiting.is_empty() {
+        return false;
+    }
+    // Twice, because the start may pass from a set to a group between two queries.
+    for _ in (0..2).filter(|_| group.status_information & WAITING_FOR_DEPENDENCIES != 0 || !group.depends_on.is_empty())
+    {
+        if let (Ok(groups), Ok(sets)) = (client.groups().await, client.group_sets().await)
+            && has_starting_provider(group, &groups, &sets)
+        {
             return true;
         }
+    }
+    // The group itself comes last, because it starts the moment that its provider is online.
+    client.group(&group.id).await.is_ok_and(|it| it.state() == GroupState::Pending || it.state != group.state)
+}
+
+/// Returns whether a group that this one starts after, directly or not, is pending, or a set is in its StartupDelay.
+fn has_starting_provider(group: &GroupView, groups: &[GroupView], sets: &[GroupSetView]) -> bool {
+    let by_name = BTreeMap::from_iter(groups.iter().map(|it| (&it.name, it)));
+    let (mut open, mut seen) = (vec![group], BTreeSet::from([&group.name]));
+    while let Some(dependent) = open.pop() {
+        let own = sets.iter().find(|set| set.name == dependent.group_set);
+        let is_awaited = |set: &&GroupSetView| {
+            set.is_global
+                || set.name == dependent.depends_on_set
+                || own.is_some_and(|it| it.depends_on.contains(&set.name))
+        };
+        let awaited = Vec::from_iter(sets.iter().filter(|set| !set.ready).filter(is_awaited));
+        let names = dependent.depends_on.iter().chain(awaited.iter().flat_map(|set| &set.groups));
+        let providers =
+            Vec::from_iter(names.filter(|name| seen.insert(*name)).filter_map(|name| by_name.get(name).copied()));
+        if awaited.iter().any(|set| set.ready_in_ms.is_some())
+            || providers.iter().any(|it| it.state() == GroupState::Pending)
+        {
+            return true;
+        }
+        open.extend(providers.into_iter().filter(|it| it.state() != GroupState::Online));
     }
     false
 }

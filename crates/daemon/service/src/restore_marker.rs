@@ -3,10 +3,7 @@
 //! A stamp beside the second mark has the machine's generation ID or, until the node has caught up, says that it was
 //! restored.
 
-use crate::lifecycle::log_loss;
-use crate::settings::Settings;
 use crate::system::hypervisor;
-use model::{Refusal, Win32Code};
 use os::Stamp;
 use std::fs::{self, File};
 use std::io::{self, ErrorKind};
@@ -73,17 +70,6 @@ impl RestoreMarker {
             removed => removed,
         }
     }
-}
-
-/// Makes the node distrust its own log from its next start, like WSFC's PreventQuorum. Returns its name.
-pub fn prevent_quorum(settings_file: &Path) -> Result<String, Refusal> {
-    let failed = |error: &dyn std::error::Error| {
-        let message = format!("Quorum cannot be prevented: {error}");
-        Refusal::new(Win32Code::ERROR_CLUSTER_INVALID_REQUEST, message).next("quorate quorum prevent --help")
-    };
-    let settings = Settings::load(settings_file).map_err(|error| failed(&error))?;
-    RestoreMarker::beside(&log_loss::mark_file(settings_file)).record_proof().map_err(|error| failed(&error))?;
-    Ok(settings.node_name)
 }
 
 #[cfg(test)]

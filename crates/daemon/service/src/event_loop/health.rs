@@ -2,8 +2,8 @@
 //! (`leader_transfer`) and membership (`membership_status`).
 
 use crate::event_loop::EventLoop;
+use crate::runtime::hang_recovery::HangRecovery;
 use crate::runtime::log_writer::spawn_thread;
-use crate::system::hang_recovery::HangRecovery;
 use membership::input::MembersView;
 use model::{BootTime, NodeId};
 use node::leader::health::LeaderHealth;

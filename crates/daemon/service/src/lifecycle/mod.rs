@@ -10,5 +10,6 @@ pub(crate) mod force_quorum;
 pub(crate) mod formation;
 pub(crate) mod log_loss;
 pub(crate) mod lost_lease;
+pub(crate) mod prevent_quorum;
 pub(crate) mod run;
 pub(crate) mod setup;

@@ -4,6 +4,7 @@
 pub(crate) mod display;
 pub(crate) mod event;
 pub(crate) mod event_feed;
+pub(crate) mod hang_recovery;
 pub(crate) mod histogram;
 pub(crate) mod identity;
 pub(crate) mod instruments;

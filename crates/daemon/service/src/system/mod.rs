@@ -5,7 +5,6 @@
 
 pub(crate) mod clock;
 pub(crate) mod cloud;
-pub(crate) mod hang_recovery;
 pub(crate) mod http_post;
 pub(crate) mod hypervisor;
 pub(crate) mod journald;

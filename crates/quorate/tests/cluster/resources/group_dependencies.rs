@@ -29,7 +29,7 @@ fn groups_start_in_dependency_order() {
     assert_eq!(dev.refused(&["group-set", "show", "Nothing"])["code"], 5992);
 
     let state = |group: &str| dev.json(&["group", "show", group]);
-    dev.json(&["--no-wait", "group", "online", "Web"]);
+    dev.json(&["--no-wait", "group", "online", "Web", "--alone"]);
     let web = state("Web");
     assert_eq!((&web["state"], &web["status_information"]), (&json!("Offline"), &json!(0x1000)));
     assert!(web["waiting"].as_str().unwrap().contains("group \"Db\""), "{web}");
@@ -41,6 +41,16 @@ fn groups_start_in_dependency_order() {
     assert_eq!(dev.json(&["group-set", "show", "Base"])["ready"], true);
     assert!(stdout(&dev.run(&["group-set", "list"])).contains("Base"));
     assert_eq!(dev.json(&["events", "--for", "group-set:Base"])[0]["subject_kind"], "group_set");
+
+    // A request starts the providers, and waits through the delay of a set, however far up the chain.
+    create_sleeper(&dev, "Front");
+    dev.json(&["group", "depend", "Front", "--add", "Web"]);
+    dev.json(&["group-set", "set", "Base", "StartupDelay=4"]);
+    for group in ["Web", "Names", "Db"] {
+        dev.json(&["group", "offline", group]);
+    }
+    assert_eq!(dev.json(&["group", "online", "Front"])["state"], "Online");
+    assert_eq!(state("Names")["state"], "Online");
 
     dev.json(&["group", "depend", "Web", "--remove-set", "Base"]);
     dev.json(&["group-set", "remove", "Base", "Names"]);

@@ -255,7 +255,7 @@ fn mariadb_without_a_free_connection_stays_and_can_be_moved() {
     let (it, primary) = (&role.it, role.it.healthy());
     let sql = "mariadb -NB -S /run/mariadb-DB/server.sock";
     it.sh(&primary, &format!("{sql} -e 'set global max_connections = 10'"));
-    let hold = format!("for n in $(seq 12); do while :; do {sql} -e 'do sleep(1000)' 2>/dev/null; done & done; wait");
+    let hold = format!("for n in $(seq 12); do tail -f /dev/null | {sql} & done; wait");
     it.db.lab.node(&primary).spawn("clients", &["sh", "-c", &hold]);
     it.eventually(&primary, &format!("{sql} -e 'do 0' 2>&1 | grep 'Too many connections'"));
     // Each `monitor` reads that table once.

@@ -29,6 +29,10 @@ pub(super) fn to_wire(command: &MemberCommand) -> wire::NodeCommand {
     wire::NodeCommand { command: Some(variant_to_wire(command)) }
 }
 
+fn memory_report(node: NodeId, incarnation: Incarnation, mb: u32) -> Wire {
+    Wire::Memory(Memory { node: node.0, incarnation: incarnation.0, mb })
+}
+
 fn variant_to_wire(command: &MemberCommand) -> Wire {
     use MemberCommand::Join;
     match command {
@@ -63,9 +67,7 @@ fn variant_to_wire(command: &MemberCommand) -> Wire {
         MemberCommand::Described { node, incarnation, description } => {
             Wire::Described(described_to_wire(*node, *incarnation, description))
         }
-        &MemberCommand::Memory { node, incarnation, mb } => {
-            Wire::Memory(Memory { node: node.0, incarnation: incarnation.0, mb })
-        }
+        MemberCommand::Memory { node, incarnation, mb } => memory_report(*node, *incarnation, *mb),
         MemberCommand::MissingVolumes { node, incarnation, missing } => {
             Wire::MissingVolumes(missing_volumes_to_wire(*node, *incarnation, missing))
         }

@@ -28,8 +28,9 @@ impl Apply<'_> {
         let reply = self.online_one_group(group, node, flags)?;
         if starts_providers && !is_alone && reply == Reply::Pending {
             for provider in self.state.providers_to_start(group) {
-                // If a provider cannot start, the wait of its dependent names it.
-                drop(self.online_one_group(provider, None, OnlineGroupFlags::NONE));
+                // If a provider can start nowhere, the wait of its dependent names it.
+                let started = self.online_one_group(provider, None, OnlineGroupFlags::NONE);
+                drop(started.or_else(|_| self.online_one_group(provider, None, OnlineGroupFlags::BEST_POSSIBLE_NODE)));
             }
         }
         Ok(reply)
@@ -51,7 +52,9 @@ impl Apply<'_> {
         self.state.check_group_idle(group)?;
         let owner = self.state.group(group).owner;
         let ignore_rules = flags.has(OnlineGroupFlags::IGNORE_AFFINITY_RULE);
-        let wants_best = flags.has(OnlineGroupFlags::BEST_POSSIBLE_NODE) || self.state.starts_on_best_node(group);
+        let wants_best = flags.has(OnlineGroupFlags::BEST_POSSIBLE_NODE)
+            || self.state.starts_on_best_node(group)
+            || self.state.machine_lacks_room(group);
         let best = wants_best.then(|| self.state.best_node(group));
         let node = match node.or(best) {
             Some(node) => node,

@@ -2,9 +2,10 @@
 
 use crate::apply::Apply;
 use crate::outcome::Reply;
+use crate::policy::placement::Unsuitable;
 use crate::state::State;
 use api::keys::Object;
-use model::{Incarnation, NodeId, Refused};
+use model::{GroupId, Incarnation, NodeId, Refused};
 
 /// The node itself gets this, and a share of all memory for page tables and for QEMU.
 const RESERVED_MB: u64 = 256;
@@ -28,6 +29,16 @@ impl State {
     pub(crate) fn has_derived_needs(&self, object: &Object) -> bool {
         let Object::Resource(id) = object else { return false };
         self.config.guards_planned_moves() && self.config.resources.contains_key(id) && self.is_machine(*id)
+    }
+
+    /// Returns whether the group has a machine that is to start, and does not fit on its owner.
+    pub(crate) fn machine_lacks_room(&self, group: GroupId) -> bool {
+        self.config.guards_planned_moves()
+            && self.config.is_ordinary(group)
+            && self.resources_of(group).iter().any(|id| self.is_machine(*id))
+            && !self.group_may_be_running(group)
+            && self.check_may_be_moved(group).is_ok()
+            && matches!(self.obstacle(group, self.group(group).owner, false), Some(Unsuitable::LacksCapacity { .. }))
     }
 
     /// Returns whether the node should report that it has this much memory.

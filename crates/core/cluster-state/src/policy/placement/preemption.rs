@@ -96,9 +96,15 @@ impl State {
             return None;
         }
         let nodes = [runtime.owner].into_iter().chain(self.candidates_for(group, PlacementTrigger::Failure));
-        let mut short =
+        let short =
             nodes.filter(|node| matches!(self.obstacle(group, *node, false), Some(Unsuitable::LacksCapacity { .. })));
-        short.find_map(|node| Some((node, self.victims_on(node, group)?)))
+        let mut plans = short.filter_map(|node| Some((node, self.victims_on(node, group)?)));
+        let highest = |victims: &[GroupId]| victims.iter().map(|victim| self.config.group(*victim).priority).max();
+        match self.config.guards_planned_moves() {
+            // A victim of higher priority would go on to preempt the others.
+            true => plans.min_by_key(|(_, victims)| highest(victims)),
+            false => plans.next(),
+        }
     }
 
     /// Selects the victims on a node: lowest priority first, and no more than necessary.

@@ -146,10 +146,7 @@ fn node(world: &mut World, tokens: &mut Tokens) -> Parsed<LogCommand> {
         "checks" => node_checks::results(world, world.node(&name)?, tokens),
         "replica" => super::replicas::command(world, world.node(&name)?, tokens)?,
         "hook-failed" => node_checks::hook_failure(world, world.node(&name)?, tokens)?,
-        "has-memory" => {
-            let (node, mb) = (world.node(&name)?, tokens.next("MB")?.parse().map_err(|_| "memory is a number")?);
-            MemberCommand::Memory { node, incarnation: world.incarnation(node, false), mb }
-        }
+        "has-memory" => memory(world, world.node(&name)?, tokens)?,
         "lacks-volumes" => volumes::lacks(world, world.node(&name)?, tokens)?,
         "evict" => MemberCommand::Evict { node: name },
         "digest" => digest(world, world.node(&name)?, tokens)?,
@@ -580,4 +577,9 @@ fn relate(verb: &str, tokens: &mut Tokens) -> Parsed {
         _ => ResourceCommand::SetDependencies { resource, expression: tokens.next("an expression")? },
     };
     Ok(Command::Resource(command))
+}
+
+fn memory(world: &World, node: model::NodeId, tokens: &mut Tokens) -> Parsed<MemberCommand> {
+    let mb = tokens.next("MB")?.parse().map_err(|_| "memory is a number")?;
+    Ok(MemberCommand::Memory { node, incarnation: world.incarnation(node, false), mb })
 }

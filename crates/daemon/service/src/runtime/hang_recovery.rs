@@ -2,8 +2,8 @@
 //!
 //! Safety does not depend on it, because such a service loses its lease. It brings the node back.
 
-use super::systemd_notify;
-use crate::runtime::log_writer::spawn_thread;
+use super::log_writer::spawn_thread;
+use crate::system::systemd_notify;
 use cluster_state::config::ClusterConfig;
 use std::sync::mpsc::{Receiver, RecvTimeoutError, SyncSender, sync_channel};
 use std::time::Duration;
