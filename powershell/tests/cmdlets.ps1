@@ -88,7 +88,7 @@ Test-Case 'a group' {
     $group.Update()
     Assert-Equal $group.State Online
     Assert-Equal (Move-ClusterGroup Shop n3).OwnerNode n3
-    Assert-Equal (Get-ClusterNode n3 | Get-ClusterResource) 'Shop app'
+    Assert-Equal (Get-ClusterNode n3 | Get-ClusterResource | Where-Object { -not $_.IsCoreResource }) 'Shop app'
     Assert-Error 'no virtual machine' { Move-ClusterVirtualMachineRole Shop }
     Set-ClusterOwnerNode -Group Shop -Owners n3, n1
     Assert-Equal ($group | Get-ClusterOwnerNode).OwnerNodes 'n3 n1'
@@ -169,7 +169,7 @@ Test-Case 'roles' {
     $script = Join-Path $PWD role.sh
     Set-Content $script '#!/bin/sh', 'exit 0'
     chmod +x $script
-    Assert-Equal (Add-ClusterGenericScriptRole Scripted -ScriptFilePath $script).GroupType GenericScript
+    Assert-Equal (Add-ClusterGenericScriptRole -ScriptFilePath $script | ForEach-Object { $_.Name, $_.GroupType }) 'role GenericScript'
     Assert-Error 'VBScript' { Add-ClusterGenericScriptRole Other -ScriptFilePath role.vbs }
     Assert-Error 'no-such-unit|systemd' { Add-ClusterGenericServiceRole Unit -ServiceName no-such-unit }
     $null = Add-ClusterGroup Machine | Add-ClusterResource Guest -Type 'Virtual Machine'
@@ -181,7 +181,7 @@ Test-Case 'roles' {
 Test-Case 'a drain, with copies' {
     $null = Add-Sleeper Mail | Start-ClusterResource
     (Add-Sleeper Agent).OwnerGroup.Copies = 0xFFFFFFFF
-    $null = Start-ClusterGroup Agent
+    Assert-Equal (Start-ClusterGroup Agent).OwnerNode ''
     Assert-Equal (Get-ClusterGroup Agent*) Agent
     Assert-Equal (Get-ClusterGroup Agent).OwnerNode ''
     Assert-Equal (Get-ClusterResource Agent* -IncludeCopies).Count 4

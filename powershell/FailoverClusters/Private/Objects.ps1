@@ -171,7 +171,10 @@ function Test-Hidden([Collections.IDictionary]$Group, [bool]$IncludeCopies) {
 function Test-Template([hashtable]$Snapshot, [string]$Group) { (Get-Index $Snapshot Group copy_of).Contains($Group) }
 
 function Get-Owner([ClusterObject]$Object, [string]$Group) {
-    if (-not (Invoke-Getter { Test-Template $Object.GetRow().snapshot $Group })) { New-Reference $Object Node (Get-Field $Object owner) }
+    $row = $Object.GetRow()
+    # A group that was read by itself names its copies, which saves the list.
+    $isTemplate = $row.Contains('resource_details') ? $row.Contains('copies') : (Invoke-Getter { Test-Template $row.snapshot $Group })
+    if (-not $isTemplate) { New-Reference $Object Node (Get-Field $Object owner) }
 }
 
 function Get-VolumeDisk([ClusterSharedVolume]$Volume) {

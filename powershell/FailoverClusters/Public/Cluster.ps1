@@ -78,7 +78,7 @@ function New-Cluster {
         [string[]]$Node,
         [string[]]$StaticAddress,
         [ValidateScript({ $false }, ErrorMessage = 'No network needs an address; leave it out.')][string[]]$IgnoreNetwork,
-        [ValidateSet('Dns', 'None', ErrorMessage = 'There is no Active Directory; use Dns or None.')][string]$AdministrativeAccessPoint,
+        [Alias('aap')][ValidateSet('Dns', 'None', ErrorMessage = 'There is no Active Directory; use Dns or None.')][string]$AdministrativeAccessPoint,
         [switch]$NoStorage,
         [switch]$Force
     )

@@ -45,7 +45,7 @@ function Get-ClusterLog {
         [Parameter(Position = 0)][ValidateNotNullOrEmpty()][string[]]$Node,
         [string]$Destination = '.',
         [Alias('Span')][uint32]$TimeSpan,
-        [switch]$UseLocalTime,
+        [Alias('lt')][switch]$UseLocalTime,
         [Parameter(ValueFromPipeline)][ValidateNotNull()][object]$InputObject,
         [ValidateNotNullOrEmpty()][string]$Cluster
     )

@@ -1,8 +1,8 @@
 # Generic roles.
 
-# As in WSFC, a role with an address also has its name as a network name.
+# As in WSFC, a role with an address also has its name as a network name. Without a name, it gets that of what it runs.
 function Add-Role([hashtable]$Connection, [string]$Kind, [hashtable]$Parameters) {
-    $Parameters.name = Get-Argument Name
+    $Parameters.name = (Get-Argument Name) ?? [IO.Path]::GetFileNameWithoutExtension((-split @($Parameters.Values)[0])[0].Trim('"'''))
     if ($addresses = Get-Argument StaticAddress) { $Parameters += @{ address = [string[]]$addresses; network_name = $Parameters.name } }
     if ($storage = Get-Argument Storage) {
         $Parameters.disk = (Send-Request $Connection GET disks | Where-Object resource -EQ $storage).id ?? $storage
@@ -20,7 +20,7 @@ Add-ClusterGenericApplicationRole Shop -CommandLine /usr/bin/shop -StaticAddress
 function Add-ClusterGenericApplicationRole {
     [CmdletBinding(SupportsShouldProcess, PositionalBinding = $false)]
     param(
-        [Parameter(Mandatory, Position = 0)][string]$Name,
+        [Parameter(Position = 0)][ValidateNotNullOrEmpty()][string]$Name,
         [Parameter(Mandatory)][string]$CommandLine,
         [string]$Parameters,
         [string[]]$StaticAddress,
@@ -44,7 +44,7 @@ Add-ClusterGenericServiceRole Web -ServiceName nginx
 function Add-ClusterGenericServiceRole {
     [CmdletBinding(SupportsShouldProcess, PositionalBinding = $false)]
     param(
-        [Parameter(Mandatory, Position = 0)][string]$Name,
+        [Parameter(Position = 0)][ValidateNotNullOrEmpty()][string]$Name,
         [Parameter(Mandatory)][string]$ServiceName,
         [string[]]$StaticAddress,
         [string]$Storage,
@@ -67,7 +67,7 @@ Add-ClusterGenericScriptRole Feed -ScriptFilePath /etc/feed/cluster.sh
 function Add-ClusterGenericScriptRole {
     [CmdletBinding(SupportsShouldProcess, PositionalBinding = $false)]
     param(
-        [Parameter(Mandatory, Position = 0)][string]$Name,
+        [Parameter(Position = 0)][ValidateNotNullOrEmpty()][string]$Name,
         [Parameter(Mandatory)][ValidateScript({ $_ -notlike '*.vbs' }, ErrorMessage = 'VBScript does not run here; use a script with a #! line.')][string]$ScriptFilePath,
         [string[]]$StaticAddress,
         [string]$Storage,
