@@ -56,8 +56,9 @@ fn log_follows_cluster_log_level() {
     let dir = tempfile::tempdir().unwrap();
     let services = bootstrap(dir.path(), 1);
     Shell(&services).prints_no("quorate cluster set ClusterLogLevel=5 2>&1", "no effect");
-    let stored = "echo 'cluster: {properties: {ResiliencyLevel: 1}}' | quorate apply - 2>&1";
-    Shell(&services).prints(stored, "ResiliencyLevel is stored, but has no effect");
+    let stored =
+        "echo '{apiVersion: quorate/v1, cluster: {properties: {PlumbAllCrossSubnetRoutes: 1}}}' | quorate apply - 2>&1";
+    Shell(&services).prints(stored, "PlumbAllCrossSubnetRoutes is stored, but has no effect");
     wait_until("details are logged", DEADLINE, || services.log(1).contains("details are logged").then_some(()));
 }
 

@@ -52,10 +52,13 @@ fn snapshot_without_room_is_postponed() {
         for key in 1 2 3 4 5 6 7 8 9 10 11 12; do write $key; done
         # A nearly full disk takes no new key.
         quorate db set Test tick 1
-        until fallocate -l $(( $(df --output=avail small | tail -1) - 55000 ))K small/other; do sleep 0.1; done
         pid=$(quorate -o json node status | grep '"pid"')
-        for again in 1 2 3 4 5; do write 1; done
-        until grep -rqs 'snapshot is postponed' small/node1/*.log; do quorate db set Test tick 1; sleep 0.1; done
+        # A snapshot that was under way frees the room of the one before, so each round fills the disk anew.
+        until grep -rqs 'snapshot is postponed' small/node1/*.log; do
+            rm -f small/other
+            fallocate -l $(( $(df --output=avail small | tail -1) - 55000 ))K small/other || continue
+            write 1
+        done
         quorate db delete 1 --tree
         test "$pid" = "$(quorate -o json node status | grep '"pid"')""#;
     std::fs::write(dir.path().join("script"), script).unwrap();

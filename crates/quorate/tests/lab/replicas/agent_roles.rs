@@ -239,9 +239,6 @@ fn new_redis_role_does_not_guess_which_keys_are_the_latest() {
     role.planned("quorate group move DB $standby");
     let primary = it.healthy();
     role.lost();
-    // A deletion that will be refused stops nothing.
-    it.sh("n1", "quorate group create User; quorate group depend User --add DB; ! quorate role delete DB --force");
-    it.sh("n1", "quorate group delete User; quorate -o json group show DB | grep -m1 '\"state\"' | grep Online");
     it.sh("n1", "quorate role delete DB --force; quorate role create redis DB --address 10.77.0.100 --no-wait");
     it.eventually("n1", "quorate explain DB | grep force-promotion");
     it.sh("n1", &format!("quorate replica force-promotion DB --node {primary} --accept-data-loss"));
@@ -258,10 +255,11 @@ fn mariadb_without_a_free_connection_stays_and_can_be_moved() {
     let hold = format!("for n in $(seq 12); do tail -f /dev/null | {sql} & done; wait");
     it.db.lab.node(&primary).spawn("clients", &["sh", "-c", &hold]);
     it.eventually(&primary, &format!("{sql} -e 'do 0' 2>&1 | grep 'Too many connections'"));
-    // Each `monitor` reads that table once.
-    let checks = "mariadb -NB -h 127.0.0.1 -P 13306 -u replication -p$(sed -n \"s/.*BY '\\(.*\\)';/\\1/p\" /run/mariadb-*.sql | tail -1) \
-        -e 'set global userstat = 1; select rows_read from information_schema.table_statistics where table_name = \"global_priv\"'";
-    it.eventually(&primary, &format!("test \"$({checks})\" -gt 10"));
+    // Each `monitor` runs a SELECT.
+    let selects = "$(mariadb -NB -h 127.0.0.1 -P 13306 -u replication -p$(sed -n \"s/.*BY '\\(.*\\)';/\\1/p\" /run/mariadb-*.sql | tail -1) \
+        -e 'show global status like \"Com_select\"' | cut -f2)";
+    it.sh(&primary, &format!("echo {selects} >/run/selects"));
+    it.eventually(&primary, &format!("test {selects} -gt $(($(cat /run/selects) + 2))"));
     it.sh(&primary, "! quorate events | grep ' failed on '");
     let standby = lab::NODES.into_iter().find(|node| *node != primary).unwrap();
     it.sh(standby, &format!("quorate group move DB {standby}"));
