@@ -107,7 +107,7 @@ Test-Case 'a group' {
 
 Test-Case 'waiting' {
     foreach ($name in 'Slow', 'Slower') { Add-Sleeper $name | Set-ClusterParameter HealthCheck "test -e $PWD/ready" }
-    Assert-Equal (Start-ClusterGroup Slow -Wait 1).State Pending
+    Assert-Equal (Start-ClusterGroup Slow -Wait 8).State Pending
     Assert-Equal (Start-ClusterResource 'Slower app' -Wait 0).State OnlinePending
     Set-Content ready ''
     Wait-Until { "$((Get-ClusterGroup Slow*).State)" -eq 'Online Online' }

@@ -107,7 +107,7 @@ function Send-HttpRequest([hashtable]$Connection, [string]$Method, [string[]]$Pa
 
 # The name of the node that this machine is, or else its host name.
 function Get-OwnName {
-    $status = try { Invoke-Quorate '' ('--local', '--timeout=1s', 'node', 'list') | Where-Object is_local } catch { $null }
+    $status = try { Invoke-Quorate '' ('--local', '--timeout=5s', 'node', 'list') | Where-Object is_local } catch { $null }
     $isHere = $status.pid -and [IO.File]::Exists("/proc/$($status.pid)/comm") -and [IO.File]::ReadAllText("/proc/$($status.pid)/comm") -like 'quorate*'
     $isHere ? $status.name : [Environment]::MachineName
 }
