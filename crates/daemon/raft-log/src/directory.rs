@@ -61,6 +61,16 @@ impl DiskDirectory {
         DiskDirectory::locked(path, lock)
     }
 
+    pub(crate) fn check_room(&self, bytes: u64) -> Result<(), StorageError> {
+        let check = |free| if free < bytes { Err(io::ErrorKind::StorageFull.into()) } else { Ok(()) };
+        let path = self.path.display().to_string();
+        os::file::free_bytes(&self.path).and_then(check).map_err(|source| StorageError::Io {
+            path,
+            operation: "Writing to",
+            source,
+        })
+    }
+
     /// Opens the directory with the lock that a predecessor in this same process acquired. The lock belongs to the open
     /// file and lasts while that is open anywhere. A file that is not this directory's lock file is refused.
     pub(crate) fn open_with_lock(path: PathBuf, lock: File) -> Result<DiskDirectory, StorageError> {

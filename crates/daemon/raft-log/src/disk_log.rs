@@ -129,6 +129,8 @@ pub struct DiskSnapshots {
 
 impl SnapshotStore for DiskSnapshots {
     fn save_snapshot(&mut self, snapshot: &Snapshot) -> Result<(), StorageError> {
+        // An attempt that is bound to fail would fill the disk for a moment, in which the log cannot be written.
+        self.directory.check_room(snapshot.data.len() as u64)?;
         snapshot_file::save(&self.directory, self.checksum_seed, &self.saved_snapshots, snapshot)
     }
 }

@@ -46,17 +46,24 @@ fn snapshot_without_room_is_postponed() {
         mkdir small; mount -t tmpfs -o size=600m,mode=700 small small
         export QUORATE_CLUSTER=$PWD/small
         quorate dev --nodes 1 --no-demo --dir small >dev.log 2>&1 &
-        trap "kill $!; wait" EXIT
+        trap "tail small/node1/*.log >&2; kill $!; wait" EXIT
         until grep -q Ctrl-C dev.log; do kill -0 $!; sleep 0.1; done
+        test -d small/node1/log
         write() { sed s/KEY/$1/ batch | quorate db batch -; }
         for key in 1 2 3 4 5 6 7 8 9 10 11 12; do write $key; done
         # A nearly full disk takes no new key.
         quorate db set Test tick 1
         pid=$(quorate -o json node status | grep '"pid"')
-        # A snapshot that was under way frees the room of the one before, so each round fills the disk anew.
+        free() { df --output=avail small | tail -1; }
+        fill() {
+            size=$(( $(du -k small/other | cut -f1) + $(free) - 55000 ))K
+            truncate -s $size small/other && fallocate -l $size small/other
+        }
+        # A snapshot that is under way has been promised its room, and frees that of the one before.
+        is_full() { ! ls small/node1/log | grep -q '[.]new$' && [ $(free) -le 56000 ]; }
+        touch small/other
         until grep -rqs 'snapshot is postponed' small/node1/*.log; do
-            rm -f small/other
-            fallocate -l $(( $(df --output=avail small | tail -1) - 55000 ))K small/other || continue
+            until fill && is_full; do sleep 0.1; done
             write 1
         done
         quorate db delete 1 --tree

@@ -19,7 +19,7 @@ const ALLOWED: &[(&str, &[&str])] = &[
     ("postgresql", &["model", "os", "replication", "resource-schema"]),
     ("membership", &["model"]),
     ("consensus", &["model"]),
-    ("raft-log", &["model", "consensus"]),
+    ("raft-log", &["os", "model", "consensus"]),
     ("proto-build", &[]),
     // Clients know the commands and their wire format, but none of the cluster's internals.
     ("proto", &["model", "api"]),
