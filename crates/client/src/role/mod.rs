@@ -14,8 +14,6 @@
 //! # }
 //! ```
 
-mod collisions;
-
 pub use model::property::input::{Assignment, Input};
 pub use role_planner::{
     Address, CommitMode, Database, FileServer, FloatingAddress, Protocol, Replicas, RoleDisk, RolePlan, RoleSpec,
@@ -125,9 +123,6 @@ impl Client {
     }
 
     async fn role_steps(&self, plan: &RolePlan) -> Result<RoleSteps, Refusal> {
-        if let Some(template) = &plan.template {
-            self.check_collisions(template).await?;
-        }
         let owner = match &plan.owner {
             Some(node) => self.node(node).await?.id,
             None => self.status().await?.node_id,

@@ -22,6 +22,7 @@ impl Apply<'_> {
         self.sync_copies();
         self.state.check_secret_references(before)?;
         self.state.check_routed_addresses(before)?;
+        self.state.check_servers_apart(before)?;
         let is_application_data =
             self.requester.is_some() && matches!(command, Command::Registry(_)) && !command.is_configuration();
         before.check_quota(self.state.database_bytes(), is_application_data)

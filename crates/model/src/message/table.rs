@@ -803,4 +803,6 @@ message_table! {
     1105 CannotCatchUp {} "has a replica that cannot fetch the end of the log";
     1106 GroupIsBalanced { group to from percent } "Group \"{group}\" migrates to {to}, because the groups of {from} need {percent} % of its memory.";
     1107 ThatNodeHasMoreRoom {} "that node has more memory left";
+    1108 ServerHasDirectory { resource directory } "\"{resource}\" already uses {directory}; choose another ServerDirectory, or --data for a new role";
+    1109 ServerHasPort { resource port parameter } "\"{resource}\" already uses port {port}; choose another with {parameter}=NUMBER";
 }

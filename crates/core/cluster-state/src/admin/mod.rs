@@ -7,6 +7,7 @@
 //! Start reading at [`draft`], then at the module for the kind of object.
 
 pub(crate) mod cluster;
+mod colliding_servers;
 pub(crate) mod database;
 pub(crate) mod draft;
 pub(crate) mod groups;

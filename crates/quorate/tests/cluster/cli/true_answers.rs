@@ -179,4 +179,6 @@ fn replicas_get_neither_the_port_nor_the_data_of_another_role() {
     sh.fails(&format!("{create} Cafè port=6380"), "already uses /var/lib/redis-Caf_");
     sh.ok(&format!("{create} Other port=6380"));
     sh.fails(&format!("{create} Third port=6380"), "already uses port 6380");
+    sh.fails("quorate resource set Other-replica port=6379", "already uses port 6379");
+    sh.fails("quorate export | sed s/6380/6379/ | quorate apply -", "already uses port 6379");
 }
