@@ -59,6 +59,11 @@ pub enum Feature {
     /// Planned moves stop dependents first and prove the position of an agent's copy, and failback respects sites and
     /// maintenance (policies 7.17, 11.27, 34.9).
     PlannedMoves,
+    /// Placement counts the memory of virtual machines, and balances them (policies 9.54 to 9.57).
+    MachineMemory,
+    /// A request starts a group's providers, and AutoAssignNodeSite and EmbeddedFailureAction have an effect
+    /// (policies 9.58, 11.28).
+    WsfcBehaviour,
 }
 
 /// Name of the validation check for what an upgrade changes.
@@ -90,7 +95,9 @@ impl Version {
             | Feature::LiveChanges
             | Feature::Budgets
             | Feature::Sites
-            | Feature::PlannedMoves => self.level >= 5,
+            | Feature::PlannedMoves
+            | Feature::MachineMemory
+            | Feature::WsfcBehaviour => self.level >= 5,
         }
     }
 

@@ -20,7 +20,7 @@ impl Apply<'_> {
     /// 87, 5012, 5023, 5959, 5960, 5005, 70, 5071. Nothing here blocks: the caller implements SYNCHRONOUS.
     pub(crate) fn online_group(&mut self, group: GroupId, node: Option<NodeId>, bits: u32) -> Result<Reply, Refused> {
         let flags = OnlineGroupFlags::from_bits(bits)?;
-        let starts_providers = self.state.config.guards_planned_moves();
+        let starts_providers = self.state.config.cluster.version.supports(model::Feature::WsfcBehaviour);
         let is_alone = flags.has(OnlineGroupFlags::WITHOUT_PROVIDERS);
         if is_alone && !starts_providers {
             return Err(OnlineGroupFlags::refuse(OnlineGroupFlags::WITHOUT_PROVIDERS.bits()));
@@ -52,9 +52,7 @@ impl Apply<'_> {
         self.state.check_group_idle(group)?;
         let owner = self.state.group(group).owner;
         let ignore_rules = flags.has(OnlineGroupFlags::IGNORE_AFFINITY_RULE);
-        let wants_best = flags.has(OnlineGroupFlags::BEST_POSSIBLE_NODE)
-            || self.state.starts_on_best_node(group)
-            || self.state.machine_lacks_room(group);
+        let wants_best = flags.has(OnlineGroupFlags::BEST_POSSIBLE_NODE) || self.state.starts_on_best_node(group);
         let best = wants_best.then(|| self.state.best_node(group));
         let node = match node.or(best) {
             Some(node) => node,
@@ -124,6 +122,7 @@ impl Apply<'_> {
         }
         self.state.check_group_idle(group)?;
         self.state.check_copy_may_stop(group)?;
+        self.state.check_copy_can_be_spared(group)?;
         if !flags.has(OfflineGroupFlags::IGNORE_RESOURCE_STATUS) {
             self.state.check_group_not_locked(group)?;
         }

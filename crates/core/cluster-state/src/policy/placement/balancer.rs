@@ -57,7 +57,7 @@ impl Apply<'_> {
 impl State {
     fn has_machines_to_balance(&self) -> bool {
         let mut resources = self.config.demands.keys().flat_map(|group| self.resources_of(*group));
-        self.config.guards_planned_moves()
+        self.config.counts_machine_memory()
             && self.config.nodes.keys().filter(|node| self.memory_offered(**node).is_some()).count() > 1
             && resources.any(|id| self.is_machine(*id))
     }
@@ -69,7 +69,7 @@ impl State {
 
     /// Returns the percentage of the node's memory that would be in use with this much more, rounded up.
     fn load_with(&self, node: NodeId, more_mb: u64, less_mb: u64) -> Option<u64> {
-        let used_mb = self.runtime.occupancy.used_by_others(node, None).memory_mb + more_mb;
+        let used_mb = self.memory_needed(node) + more_mb;
         Some((used_mb.saturating_sub(less_mb) * 100).div_ceil(self.memory_offered(node).filter(|mb| *mb > 0)?))
     }
 

@@ -149,11 +149,11 @@ impl State {
         Placement { node: chosen, refused: rejected.into_iter().map(describe).collect() }
     }
 
-    /// Returns whether a request that names no node starts the group on the best one (policies 9.53).
+    /// Returns whether a request that names no node starts the group on the best one (policies 9.53, 9.54).
     pub(super) fn starts_on_best_node(&self, group: GroupId) -> bool {
-        self.config.group(group).takes_best_owner
-            && self.config.is_ordinary(group)
+        self.config.is_ordinary(group)
             && !self.group_may_be_running(group)
+            && (self.config.group(group).takes_best_owner || self.machine_lacks_room(group))
             && self.check_may_be_moved(group).is_ok()
     }
 
@@ -219,7 +219,7 @@ impl State {
 
     /// Returns whether a drain that finds no node leaves the group running, instead of parking it.
     pub(crate) fn has_reason_to_stay(&self, group: GroupId) -> bool {
-        let waits_for_room = self.config.guards_planned_moves() && self.can_keep_machine(group);
+        let waits_for_room = self.config.counts_machine_memory() && self.can_keep_machine(group);
         let lacks_room =
             |node| waits_for_room && self.accepts_groups(node) && self.lacks_capacity(group, node).is_some();
         self.config.nodes.keys().any(|node| self.reason_to_stay(group, *node).is_some() || lacks_room(*node))

@@ -2,11 +2,12 @@
 
 use crate::apply::Apply;
 use crate::command::ReplicaCommand;
+use crate::config::GroupKind;
 use crate::next_command::resource_command;
 use crate::outcome::{Level, Reply};
 use crate::policy::events::name_of_resource;
 use crate::state::State;
-use model::{Message, NodeId, Refused, ResourceId, Win32Code, message};
+use model::{GroupId, Message, NodeId, Refused, ResourceId, Win32Code, message};
 use replication::promotable::{ATTRIBUTE_BYTES_MAX, ATTRIBUTES_MAX};
 use replication::{Candidacy, Change, Node, Record};
 use std::collections::BTreeSet;
@@ -105,10 +106,24 @@ impl State {
         self.replicated_resources().try_for_each(|original| self.check_commits_continue(original, nodes))
     }
 
+    /// Likewise refuses to take a copy offline, unless the database is to be offline too.
+    pub(crate) fn check_copy_can_be_spared(&self, group: GroupId) -> Result<(), Refused> {
+        let GroupKind::Copy { template, node } = self.config.kind(group) else { return Ok(()) };
+        let is_wanted = |original: &ResourceId| {
+            self.config.guards_planned_moves()
+                && self.primary_group(*original).is_some_and(|role| self.group_desired_online(role))
+        };
+        let original = self.replicated_resource_in(template).filter(is_wanted);
+        original.map_or(Ok(()), |original| self.check_commits_continue(original, &[node]))
+    }
+
     fn check_commits_continue(&self, original: ResourceId, nodes: &[NodeId]) -> Result<(), Refused> {
         let Some(record) = self.replication(original) else { return Ok(()) };
-        let copies = self.config.copies_of_resource(original).map(|(node, _)| node);
-        let mut gone = BTreeSet::from_iter(copies.filter(|node| self.draining(*node).is_some()).map(|node| node.0));
+        let is_leaving = |(node, copy): &(NodeId, ResourceId)| {
+            self.draining(*node).is_some() || self.config.guards_planned_moves() && !self.persistent_online(*copy)
+        };
+        let leaving = self.config.copies_of_resource(original).filter(is_leaving);
+        let mut gone = BTreeSet::from_iter(leaving.map(|(node, _)| node.0));
         if let Record::Streaming(record) = &*record {
             gone.extend(record.replicas.iter().filter(|(_, it)| it.discard.is_some()).map(|(node, _)| *node));
         }

@@ -48,9 +48,12 @@ impl State {
 
     /// Like [`State::check_copy_may_stop`], if the group's dependents need the resource.
     pub(crate) fn check_part_of_copy_may_stop(&self, resource: ResourceId) -> Result<(), Refused> {
-        let config = self.config.resource(resource);
-        let is_needed = config.copy_of.is_some_and(|original| self.persistent_online(original));
-        if is_needed { self.check_copy_may_stop(config.group) } else { Ok(()) }
+        let group = self.config.resource(resource).group;
+        if self.is_needed_part_of_copy(resource) { self.check_copy_may_stop(group) } else { Ok(()) }
+    }
+
+    pub(crate) fn is_needed_part_of_copy(&self, resource: ResourceId) -> bool {
+        self.config.resource(resource).copy_of.is_some_and(|original| self.persistent_online(original))
     }
 
     /// Returns why a group whose primary can go on serving must not move to the node.

@@ -104,6 +104,9 @@ impl Apply<'_> {
     pub(crate) fn demand_offline(&mut self, resource: ResourceId, flags: OfflineResourceFlags) -> Result<(), Refused> {
         self.state.check_runs_itself(self.state.config.resource(resource).group)?;
         self.state.check_part_of_copy_may_stop(resource)?;
+        if self.state.is_needed_part_of_copy(resource) {
+            self.state.check_copy_can_be_spared(self.state.config.resource(resource).group)?;
+        }
         let force = flags.has(OfflineResourceFlags::FORCE_WITH_TERMINATION);
         // A forced request terminates a hung start.
         let starts = self.state.resource(resource).state == ResourceState::OnlinePending;
