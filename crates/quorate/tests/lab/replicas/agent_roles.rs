@@ -151,7 +151,8 @@ fn mariadb_survives_a_loss_of_all_power_and_replaces_an_emptied_standby() {
     lab::NODES.iter().for_each(|node| it.ok(it.db.boot(node, "")));
     assert_eq!(role.lost(), [""; 0]);
     role.planned(
-        "quorate group offline DB-replica@$standby; rm -r /var/lib/mariadb-DB; quorate group online DB-replica@$standby",
+        "ls /run/mariadb-*.sql; quorate group offline DB-replica@$standby; test ! -e /run/mariadb-*.sql
+        rm -r /var/lib/mariadb-DB; quorate group online DB-replica@$standby",
     );
     role.planned("quorate group move DB $standby");
 }

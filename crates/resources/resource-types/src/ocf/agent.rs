@@ -365,6 +365,10 @@ impl ResourceType for OcfAgent {
         Box::pin(self.ensure_stopped(context))
     }
 
+    fn close<'a>(&'a mut self, context: &'a Context) -> Call<'a, ()> {
+        Box::pin(async { setup::remove_files(context) })
+    }
+
     fn looks_alive<'a>(&'a mut self, context: &'a Context) -> Call<'a, Result<(), Failure>> {
         Box::pin(self.check(context))
     }

@@ -14,6 +14,7 @@ use std::time::Duration;
 
 const TIMEOUT: Duration = Duration::from_secs(120);
 const SPARE_PORT_OFFSET: u16 = 10_000;
+const CREDENTIALS_PARAMETER: &str = "monitoring_credentials_file";
 const OPTIONS_PARAMETER: &str = "additional_parameters";
 /// A commit waits for a standby for ten years, because the server cannot be told never to give up. The agent means to
 /// pass `--log-slave-updates`, but loses it on the way.
@@ -95,9 +96,20 @@ pub(in crate::ocf) async fn prepare(context: &Context) -> Result<(), Failure> {
     }
     match [SERVER_LOGIN, SERVER_PASSWORD].map(|name| context.start.text(name)) {
         ["", _] => Ok(()),
-        login => {
-            write_file(context, &file_in_run(context, "monitoring_credentials_file")?, "root", &login.join("\n")).await
-        }
+        login => write_file(context, &file_in_run(context, CREDENTIALS_PARAMETER)?, "root", &login.join("\n")).await,
+    }
+}
+
+/// Removes the files of [`prepare`] that have a password.
+pub(in crate::ocf) fn remove_files(context: &Context) {
+    let files = [
+        is_managed(context, Method::SemiSynchronous).then(|| Ok(accounts_file(context))),
+        is_managed(context, Method::Resynchronizing).then(|| file_in_run(context, "config")),
+        (!context.start.text(SERVER_LOGIN).is_empty()).then(|| file_in_run(context, CREDENTIALS_PARAMETER)),
+    ];
+    for file in files.into_iter().flatten().flatten() {
+        // It is missing if `prepare` failed early.
+        drop(std::fs::remove_file(file));
     }
 }
 
