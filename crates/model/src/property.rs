@@ -46,6 +46,8 @@ pub struct Property {
     pub unit: &'static str,
     /// Must be set before the resource can come online.
     pub required: bool,
+    /// Bits of a DWORD that are stored only because programs for WSFC set them.
+    pub unused_bits: u32,
 }
 
 /// Type of a property's value. Each maps to one hive type and one property list format.

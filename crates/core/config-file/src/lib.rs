@@ -33,3 +33,4 @@ pub use restore::restored_config;
 pub use revert::revert_change;
 pub use scope::{are_all_ids_known, ids_in_changes, names_in_file};
 pub use steps::{PlannedCommand, plan_steps};
+pub use stored::kind_at;

@@ -58,6 +58,11 @@ pub(crate) fn kind_of(class: &str) -> ObjectKind {
     }
 }
 
+/// Returns the kind of the object with this path.
+pub fn kind_at(path: &str) -> ObjectKind {
+    kind_of(class_and_key(path).0)
+}
+
 /// Splits an object's path into class and key name. Both are empty for the root.
 pub(crate) fn class_and_key(path: &str) -> (&'static str, &str) {
     match keys::classify_path(path) {

@@ -2,6 +2,7 @@
 //! defaults.
 
 use super::{Access, DefaultValue, Property, Range, Syntax};
+use crate::Value;
 
 /// All bits: "none", "not set" or "never", depending on the property.
 pub const ALL_BITS: u64 = 0xFFFF_FFFF;
@@ -45,13 +46,26 @@ const fn row(
     meaning: &'static str,
 ) -> Property {
     let (access, unit, required) = (Access::ReadWrite, "", false);
-    Property { name, syntax, default, range, access, meaning, unit, required }
+    Property { name, syntax, default, range, access, meaning, unit, required, unused_bits: 0 }
 }
 
 impl Property {
     /// False for a property that is stored only because programs for WSFC set it.
     pub fn has_effect(&self) -> bool {
         !self.meaning.starts_with("no effect")
+    }
+
+    /// Returns a warning if the value, or a part of it, is only stored.
+    pub fn lack_of_effect(&self, value: &Value) -> Option<String> {
+        let (name, unused) = (self.name, if let Value::Dword(bits) = value { bits & self.unused_bits } else { 0 });
+        if !self.has_effect() {
+            return Some(format!("{name} is stored, but has no effect"));
+        }
+        (unused != 0).then(|| format!("{name} is stored, but its bits {unused:#x} have no effect"))
+    }
+
+    pub const fn uses_only(self, bits: u32) -> Property {
+        Property { unused_bits: !bits, ..self }
     }
 
     pub const fn read_only(self) -> Property {

@@ -210,8 +210,8 @@ impl Source {
         if !Rights::from_bits(status.access).allows(Rights::CHANGE) {
             check_comparable(&objects)?;
         }
-        for name in objects.iter().flat_map(|object| set_without_effect(object, &target)) {
-            session.output.warn(&format!("{name} is stored, but has no effect"));
+        for warning in objects.iter().flat_map(|object| lacks_of_effect(object, &target)) {
+            session.output.warn(&warning);
         }
         let mut describer = DiffFormatter::new(&target);
         describer.add_names(&objects);
@@ -461,14 +461,13 @@ fn new_id() -> model::Guid {
     model::Guid(uuid::Uuid::new_v4().into_bytes())
 }
 
-/// Returns the properties that the change sets, and that are only stored.
-fn set_without_effect<'a>(object: &'a api::history::ChangedObject, target: &Hive) -> impl Iterator<Item = &'a str> {
+/// Returns a warning for each value that the change sets, and that is only stored.
+fn lacks_of_effect(object: &api::history::ChangedObject, target: &Hive) -> impl Iterator<Item = String> {
     let type_name = target.value(&object.path, api::keys::TYPE).and_then(|it| it.texts().first().cloned());
     let private = type_name.and_then(|name| resource_schema::find(&name)).map_or(&[][..], |it| it.private);
-    let tables = Vec::from_iter(model::ObjectKind::ALL.map(model::property::table).into_iter().chain([private]));
-    let set = object.values.iter().filter(|value| value.after.is_some()).map(|value| value.name.as_str());
-    set.filter(move |name| {
-        let mut rows = tables.iter().filter_map(|table| model::property::find(table, name)).peekable();
-        rows.peek().is_some() && rows.all(|row| !row.has_effect())
+    let common = model::property::table(config_file::kind_at(&object.path));
+    object.values.iter().filter_map(move |value| {
+        let table = if value.scope == client::PropertyScope::Common { common } else { private };
+        model::property::find(table, &value.name)?.lack_of_effect(value.after.as_ref()?)
     })
 }

@@ -129,10 +129,10 @@ fn resolve(
         if let Some(expected) = private.expected_instead(name, inputs[0]) {
             session.output.warn(&format!("{name} is usually {expected}; the agent gets the value as it is"));
         }
-        if row.is_some_and(|row| !row.has_effect()) && !set.reset {
-            session.output.warn(&format!("{name} is stored, but has no effect"));
-        }
         let change = change(name, &inputs, set, syntax.unwrap_or(Syntax::Sz), row)?;
+        if let Some(warning) = row.zip(change.value.as_ref()).and_then(|(row, value)| row.lack_of_effect(value)) {
+            session.output.warn(&warning);
+        }
         match parts.iter_mut().find(|(other, _)| *other == scope) {
             Some((_, scoped_changes)) => scoped_changes.push(change),
             None => parts.push((scope, vec![change])),

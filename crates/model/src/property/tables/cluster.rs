@@ -191,7 +191,8 @@ pub(in crate::property) const CLUSTER: &[Property] = &[
         0,
         Within(0, 0x3FF),
         "bits: 2 count offline virtual machines, 4 ignore memory, 8 ignore CPU; the others have no effect",
-    ),
+    )
+    .uses_only(2 | 4 | 8),
     dword("PlumbAllCrossSubnetRoutes", 0, Within(0, 2), "no effect; in WSFC: try every route between subnets"),
     text("PreferredSite", "name of the preferred site"),
     dword("PreventQuorum", 0, SWITCH, "the node that answers counts for no majority until it has caught up")

@@ -59,6 +59,8 @@ fn log_follows_cluster_log_level() {
     let stored =
         "echo '{apiVersion: quorate/v1, cluster: {properties: {PlumbAllCrossSubnetRoutes: 1}}}' | quorate apply - 2>&1";
     Shell(&services).prints(stored, "PlumbAllCrossSubnetRoutes is stored, but has no effect");
+    Shell(&services).prints("quorate cluster set PlacementOptions=3 2>&1", "its bits 0x1 have no effect");
+    Shell(&services).prints_no("quorate group set 'Cluster Group' PlacementOptions=1 2>&1", "no effect");
     wait_until("details are logged", DEADLINE, || services.log(1).contains("details are logged").then_some(()));
 }
 
