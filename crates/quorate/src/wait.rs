@@ -291,17 +291,9 @@ pub(crate) async fn member(session: &Session<'_>, node: &str) -> Result<(), Fail
 /// Waits until the node's service has joined.
 pub(crate) async fn node_up(session: &Session<'_>, node: &str) -> Result<client::NodeView, Failure> {
     let progress = Progress::start(session, &format!("Waiting for {node} to join"));
-    let until = |now: &client::NodeView| {
-        progress.show(&format!("{}: {}", now.name, now.state));
-        now.state() == NodeState::Up
-    };
-    let waited = session.client.wait_for_node(node, until, session.global.timeout).await;
+    let waited = session.client.wait_until_joined(node, session.global.timeout).await;
     progress.finish();
-    waited.map_err(|refusal| match refusal.code {
-        // A new node has no events to explain it. The usual cause is a firewall that drops UDP.
-        Win32Code::ERROR_TIMEOUT => timed_out(refusal, "Node", node, "come up").next("quorate validate"),
-        _ => refusal.into(),
-    })
+    Ok(waited?)
 }
 
 // Values of NodeDrainStatus.
@@ -319,10 +311,21 @@ pub(crate) async fn drained(session: &Session<'_>, node: &str) -> Result<client:
     let waited = session.client.wait_for_node(node, until, session.global.timeout).await;
     progress.finish();
     let now = waited.map_err(|refusal| timed_out(refusal, "Node", node, "finish draining"))?;
-    drain_result(now)
+    let obstacle = if now.drain_status == DRAIN_FAILED { obstacle_of_drain(session, &now).await } else { None };
+    drain_result(now, obstacle)
 }
 
-fn drain_result(node: client::NodeView) -> Result<client::NodeView, Failure> {
+/// Returns why the first of the groups that are left cannot be moved now.
+async fn obstacle_of_drain(session: &Session<'_>, node: &client::NodeView) -> Option<String> {
+    for group in &node.groups {
+        if session.client.group(group).await.ok()?.copy_of.is_empty() {
+            return Some(session.client.clone().planning().move_group(group, None).await.err()?.message);
+        }
+    }
+    None
+}
+
+fn drain_result(node: client::NodeView, obstacle: Option<String>) -> Result<client::NodeView, Failure> {
     let code = match node.drain_status {
         DRAIN_COMPLETED => return Ok(node),
         DRAIN_FAILED => Win32Code(node.drain_error_code),
@@ -333,7 +336,8 @@ fn drain_result(node: client::NodeView) -> Result<client::NodeView, Failure> {
             return Err(Failure::failed(Win32Code::ERROR_CANCELLED, message).next(show));
         }
     };
-    let message = format!("The drain of node {} failed; still on the node: {}", node.name, node.groups.join(", "));
+    let mut message = format!("The drain of node {} failed; still on the node: {}", node.name, node.groups.join(", "));
+    message.extend(obstacle.map(|why| format!(" ({why})")));
     Err(Failure::failed(code, message).next(shell::quorate(&["events", "--for", &format!("node:{}", node.name)])))
 }
 
@@ -448,7 +452,7 @@ mod tests {
         ] {
             let mut node = client::NodeView::default();
             (node.state, node.drain_status, node.groups) = (state.into(), drain_status, vec!["Web".into(); groups]);
-            assert_eq!(drain_result(node).is_ok(), is_drained, "{state} {drain_status} {groups}");
+            assert_eq!(drain_result(node, None).is_ok(), is_drained, "{state} {drain_status} {groups}");
         }
     }
 }

@@ -383,6 +383,8 @@ interface NodeView {
     last_contact_ms: number | null;
     lease_remaining_ms: number | null;
     lowest_version: string | null;
+    memory_needed_mb: number;
+    memory_offered_mb: number | null;
     name: string;
     paused_since: string | null;
     pid: number | null;

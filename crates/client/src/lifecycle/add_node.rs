@@ -14,6 +14,7 @@ use tokio::time::{Instant, sleep};
 
 /// Delay between attempts to add a node while AddEvictDelay blocks it.
 const ADD_RETRY_INTERVAL: Duration = Duration::from_secs(1);
+const VOTE_POLL_INTERVAL: Duration = Duration::from_millis(20);
 
 /// Specification of a node to add.
 #[derive(Clone, Debug)]
@@ -37,7 +38,7 @@ impl From<Machine> for NewNode {
 pub struct AddWait {
     /// Time to wait for AddEvictDelay to expire. With `None`, the call fails immediately while the delay is in effect.
     pub to_add: Option<Duration>,
-    /// Time to wait for the node to be Up. With `None`, the call does not wait.
+    /// Time to wait for the node to be Up and to get its vote. With `None`, the call does not wait.
     pub to_be_up: Option<Duration>,
 }
 
@@ -92,15 +93,31 @@ impl Client {
         course.disable_cancel();
         let Some(timeout) = wait.to_be_up else { return self.node(&new.name).await };
         course.start(Phase::NodeUp, &new.name)?;
-        let up = self.wait_for_node(&new.name, |node| node.state() == NodeState::Up, timeout).await;
-        let up = up.map_err(|refusal| match refusal.code {
+        course.ended(Phase::NodeUp, &new.name, self.wait_until_joined(&new.name, timeout).await)
+    }
+
+    /// Waits until a new node is Up and has its vote, if it is due one. Only then does it help to survive a failure.
+    pub async fn wait_until_joined(&self, name: &str, timeout: Duration) -> Result<NodeView, Refusal> {
+        let deadline = Instant::now() + timeout;
+        let up = self.wait_for_node(name, |node| node.state() == NodeState::Up, timeout).await;
+        let mut node = up.map_err(|refusal| match refusal.code {
+            // A new node has no events to explain it. The usual cause is a firewall that drops UDP.
             Win32Code::ERROR_TIMEOUT => {
-                let message = format!("{} was added, but has not joined yet; it needs both TCP and UDP", new.name);
+                let message = format!("{name} was added, but has not joined yet; it needs both TCP and UDP");
                 Refusal::new(refusal.code, message).next("quorate validate")
             }
             _ => refusal,
-        });
-        course.ended(Phase::NodeUp, &new.name, up)
+        })?;
+        // No notification announces a vote.
+        while node.awaits_vote {
+            if Instant::now() >= deadline {
+                let message = format!("{name} has joined, but has not caught up yet, and so has no vote");
+                return Err(Refusal::new(Win32Code::ERROR_TIMEOUT, message).next("quorate quorum show"));
+            }
+            sleep(VOTE_POLL_INTERVAL).await;
+            node = self.node(name).await?;
+        }
+        Ok(node)
     }
 
     /// Like [`Client::add_node`], but waits up to `wait` for AddEvictDelay, which blocks adding a node after an

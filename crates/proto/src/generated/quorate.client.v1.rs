@@ -991,6 +991,14 @@ pub struct NodeView {
     /// When the node was paused, in the format of GroupView.locked_since.
     #[prost(string, tag = "440")]
     pub paused_since: ::prost::alloc::string::String,
+    /// It is due a vote, and has not caught up yet.
+    #[prost(bool, tag = "1110")]
+    pub awaits_vote: bool,
+    /// What its groups need in total, and what they may need; the latter is absent if there is no limit.
+    #[prost(uint64, tag = "1111")]
+    pub memory_needed_mb: u64,
+    #[prost(uint64, optional, tag = "1112")]
+    pub memory_offered_mb: ::core::option::Option<u64>,
 }
 #[derive(Clone, PartialEq, ::prost::Message)]
 pub struct GroupView {

@@ -17,7 +17,8 @@ fn field_names_of_nodes() {
     assert_eq!(
         names(&node),
         "address drain_error_code drain_status drain_target groups highest_version id incarnation is_leader is_local \
-         is_voter last_contact_ms lease_remaining_ms lowest_version name paused_since pid state status_information storage version"
+         is_voter last_contact_ms lease_remaining_ms lowest_version memory_needed_mb memory_offered_mb name \
+         paused_since pid state status_information storage version"
     );
 }
 

@@ -87,6 +87,16 @@ impl VoterPlanner {
     }
 }
 
+/// Returns whether the node is due one of the free votes, which it gets once it has caught up.
+pub fn awaits_vote(node: NodeId, nodes: &Electorate, status: &Status) -> bool {
+    let voters: Vec<VoterId> = status.voters.nodes().collect();
+    let Some(leader) = status.leader.filter(|_| voters.len() < VOTERS_MAX) else { return false };
+    // Only the leader knows whether the witness answers, on which the targets depend.
+    [false, true].into_iter().all(|has_witness| {
+        choose_voters(leader, nodes, &voters, has_witness).iter().any(|it| it.node == node && !voters.contains(it))
+    })
+}
+
 /// Returns the next step from `status` towards `targets`, if any. `is_settled` means that the targets have been stable
 /// for a while.
 fn plan_voters(

@@ -1,6 +1,6 @@
 //! Quorum: dynamic assignment of votes, the witness, forced quorum, and protection against split brain.
 
-pub(crate) mod dynamic_quorum;
+pub mod dynamic_quorum;
 pub mod forced;
 pub mod split_brain;
 pub(crate) mod stale_log_guard;

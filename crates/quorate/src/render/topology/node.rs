@@ -56,6 +56,9 @@ pub(crate) fn node_page(page: &Page, node: &NodeView) -> String {
         ("Last contact", Cell::new(milliseconds(node.last_contact_ms))),
         ("Storage generation", Cell::number(node.storage)),
     ];
+    if let Some(offered) = node.memory_offered_mb.filter(|_| node.memory_needed_mb > 0) {
+        list.insert(7, ("Memory promised", Cell::new(format!("{} of {offered} MB", node.memory_needed_mb))));
+    }
     if let Some(status) = status_flags::of_node(node.status_information) {
         list.insert(3, ("Condition", Cell::new(status)));
     }

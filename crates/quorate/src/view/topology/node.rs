@@ -39,6 +39,10 @@ pub(crate) struct NodeView {
     pub(crate) drain_error_code: u32,
     /// RFC 3339, UTC.
     pub(crate) paused_since: Option<String>,
+    /// What its groups need in total.
+    pub(crate) memory_needed_mb: u64,
+    /// What its groups may need; null if there is no limit.
+    pub(crate) memory_offered_mb: Option<u64>,
 }
 
 /// Output of `node join-code`.
@@ -76,6 +80,8 @@ impl From<wire::NodeView> for NodeView {
             drain_target: text_or_none(view.drain_target),
             drain_error_code: view.drain_error_code,
             paused_since: text_or_none(view.paused_since),
+            memory_needed_mb: view.memory_needed_mb,
+            memory_offered_mb: view.memory_offered_mb,
         }
     }
 }

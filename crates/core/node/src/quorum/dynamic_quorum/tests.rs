@@ -236,3 +236,17 @@ fn lead_goes_to_a_better_voter_and_waits_longer_if_it_comes_back() {
     assert_eq!(wait_s(&three, &[(2, 1_000), (3, 1_000)]), Some((4, 2)));
     assert_eq!(wait_s(&Electorate { has_sites: false, ..three }, &[(2, 1_000)]), None, "a split has no better half");
 }
+
+#[test]
+fn only_a_node_that_is_due_a_free_vote_awaits_one() {
+    let awaits = |node, nodes: &Electorate, voters: &[u32]| {
+        awaits_vote(NodeId(node), nodes, &Status { leader: Some(voter(1)), ..status(voters, &[], &[]) })
+    };
+    let mut three = nodes(3, &[]);
+    assert!(awaits(3, &three, &[1, 2]));
+    assert!(!awaits(3, &three, &[1, 2, 3]));
+    three.nodes[2].may_vote = false;
+    assert!(!awaits(3, &three, &[1, 2]));
+    let all = VOTERS_MAX as u32 + 1;
+    assert!(!awaits(all, &nodes(all, &[2]), &Vec::from_iter(1..all)));
+}

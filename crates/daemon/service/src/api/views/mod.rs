@@ -16,6 +16,7 @@ use cluster_state::runtime::Readiness;
 use cluster_state::{AttemptsLeft, GroupCauses, State};
 use model::hive::Key;
 use model::{GroupSetId, NodeId, NodeState, Requester, ResourceId, WallTime};
+use node::quorum::dynamic_quorum::awaits_vote;
 use proto::answer::object_kind_to_wire;
 use proto::client as wire;
 use resource_schema::data_in_use::{DATA_IN_USE, DATA_IS_FULL, DATA_IS_UNUSABLE};
@@ -78,6 +79,7 @@ pub fn node(published: &PublishedState, id: NodeId, local: &LocalInfo<'_>) -> wi
     let runtime = state.node_runtime(id);
     let groups = state.groups_owned_by(id).into_iter();
     let drain = state.drain_of(id);
+    let is_voter = status.voters.voters.iter().any(|voter| voter.node == id);
     let mut view = wire::NodeView {
         id: id.0,
         name: node.name.clone(),
@@ -87,7 +89,7 @@ pub fn node(published: &PublishedState, id: NodeId, local: &LocalInfo<'_>) -> wi
         address: node.address.clone(),
         version: runtime.map(|runtime| runtime.version.clone()).unwrap_or_default(),
         is_leader: published.is_led_by(id),
-        is_voter: status.voters.voters.iter().any(|voter| voter.node == id),
+        is_voter,
         lease_remaining_ms: if id == local.api.me() { local.api.lease_remaining_ms() } else { None },
         last_contact_ms: local.api.silence_ms(id),
         groups: groups.map(|group| group_name(state, group)).collect(),
@@ -100,6 +102,9 @@ pub fn node(published: &PublishedState, id: NodeId, local: &LocalInfo<'_>) -> wi
         drain_target: drain.and_then(|drain| drain.target).map(|target| node_name(state, target)).unwrap_or_default(),
         drain_error_code: drain.and_then(|drain| drain.error).map_or(0, |error| error.number()),
         paused_since: since(state.paused_since(id)),
+        awaits_vote: !is_voter && awaits_vote(id, &state.electorate(), status),
+        memory_needed_mb: state.memory_needed(id),
+        memory_offered_mb: state.memory_offered(id),
     };
     match local.freshness {
         // The cluster cannot record that a node has gone down.
