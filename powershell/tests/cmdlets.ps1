@@ -240,4 +240,11 @@ Test-Case 'reports' {
     Assert-Equal ((Get-Content -Raw $files[1]) -match '\d{4}/\d\d/\d\d-[\d:.]+ INFO  n2 was resumed') True
 }
 
+Test-Case 'an eviction' {
+    /bin/sh -c "kill $((Get-ClusterNode n3).GetRow().pid)"
+    Wait-Until { (Get-ClusterNode n3).State -eq 'Down' }
+    Get-ClusterNode n3 | Remove-ClusterNode -Force
+    Assert-Equal (Get-ClusterNode) 'n1 n2'
+}
+
 exit $Failures

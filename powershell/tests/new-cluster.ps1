@@ -17,16 +17,12 @@ Test-Case 'nothing is created unless all codes are there' {
     Assert-Equal (New-Cluster lab -WhatIf) ''
 }
 
-Test-Case 'nodes come and go' {
+Test-Case 'a new node has its vote at once' {
     Add-JoinCode 2
     Assert-Equal (New-Cluster lab -Node n1, n2 -NoStorage | Get-ClusterNode).State 'Up Up'
     Add-JoinCode 3
     Assert-Equal (Add-ClusterNode n3 -NoStorage).State Up
-    Wait-Until { (Get-ClusterNode).DynamicWeight -notcontains 0 }
-    /bin/sh -c "kill $((quorate -o json node show n3 | ConvertFrom-Json).pid)"
-    Wait-Until { (Get-ClusterNode n3).State -eq 'Down' }
-    Remove-ClusterNode n3 -Force
-    Assert-Equal (Get-ClusterNode) 'n1 n2'
+    Assert-Equal (Get-ClusterNode n3).DynamicWeight 1
 }
 
 exit $Failures

@@ -4,7 +4,7 @@ using namespace Microsoft.FailoverClusters.PowerShell
 using namespace System.Management.Automation
 
 # The longest that the HTTP API lets a request wait.
-$script:WaitMaxSeconds = 3600
+$script:WaitMaxSeconds = 1814400
 # The cmdlet at work. Invoke-Work sets it for all that it calls.
 $script:Cmdlet = $null
 

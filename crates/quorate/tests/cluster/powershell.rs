@@ -6,14 +6,18 @@ use std::path::Path;
 use std::process::{Command, Stdio};
 
 fn run(script: &str, services: &Services, arguments: &[&str]) {
+    run_script(script, &services.dir, &services.socket(1), arguments);
+}
+
+pub fn run_script(script: &str, dir: &Path, cluster: &Path, arguments: &[&str]) {
     let Some(pwsh) = lab::program_or_skip("pwsh") else { return };
     let root = Path::new(env!("CARGO_MANIFEST_DIR")).join("../../powershell");
     let mut command = Command::new(pwsh);
     command.args(["-NoProfile", "-NonInteractive", "-File"]).arg(root.join(format!("tests/{script}.ps1")));
-    command.args(arguments).current_dir(&services.dir).stdin(Stdio::null());
+    command.args(arguments).current_dir(dir).stdin(Stdio::null());
     command.env("PATH", format!("{}:/usr/bin:/bin", program().parent().unwrap().display()));
-    command.env("PSModulePath", &root).env("QUORATE_CLUSTER", services.socket(1));
-    command.env("XDG_CACHE_HOME", services.dir.join("cache")).env("DOTNET_SYSTEM_GLOBALIZATION_INVARIANT", "1");
+    command.env("PSModulePath", &root).env("QUORATE_CLUSTER", cluster);
+    command.env("XDG_CACHE_HOME", dir.join("cache")).env("DOTNET_SYSTEM_GLOBALIZATION_INVARIANT", "1");
     command.env("POWERSHELL_TELEMETRY_OPTOUT", "1").env("POWERSHELL_UPDATECHECK", "Off");
     let output = command.output().unwrap();
     assert!(output.status.success(), "{}{}", stdout(&output), stderr(&output));

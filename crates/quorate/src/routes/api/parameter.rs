@@ -15,7 +15,8 @@ use std::sync::LazyLock;
 /// A property that is null replaces the first. The second has no effect on JSON.
 const NEVER_OFFERED: [&str; 2] = ["reset", "utc"];
 const GLOBAL_OPTIONS_OF_CHANGES: &[&str] = &["plan", "if_unchanged", "reason", "no_wait", "timeout"];
-const TIMEOUT_S: RangeInclusive<u64> = 1..=3_600;
+/// Up to three weeks, because the migration of large machines can take hours.
+const TIMEOUT_S: RangeInclusive<u64> = 1..=1_814_400;
 
 /// What the definition of a command says about its operation.
 pub(super) struct Signature {

@@ -80,7 +80,7 @@ fn doubtful_requests_are_refused() {
         (translate("group-move", "Web", "plan", Json::Null), "true or false"),
         (translate("group-move", "Web", "plan=null", Json::Null), "true or false"),
         (translate("group-move", "Web", "plan=true&plan=false", Json::Null), "twice"),
-        (translate("group-move", "Web", "timeout=9999999999", Json::Null), "from 1 to 3600"),
+        (translate("group-move", "Web", "timeout=9999999999", Json::Null), "from 1 to 1814400"),
         (translate("group-delete", "Web", "", json!({ "plan": true })), "query string"),
         (translate("group-move", "Web", "cluster=/run/other", Json::Null), "no parameter"),
         (translate("export", "", "file=/etc/passwd", Json::Null), "no parameter"),

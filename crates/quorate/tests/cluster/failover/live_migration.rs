@@ -1,7 +1,7 @@
 //! Tests live migration of virtual machines with `lab qemu`, a fake that counts and speaks QMP.
 //! `system-tests/migration` covers the real QEMU.
 
-use crate::support::{DEADLINE, DevCluster, Lease, kill, run, stderr, wait_until};
+use crate::support::{DEADLINE, DevCluster, Lease, kill, run, stderr, stdout, wait_until};
 use rustix::process::Signal;
 use serde_json::Value;
 use std::path::{Path, PathBuf};
@@ -237,4 +237,33 @@ fn vm_keeps_running_when_the_last_step_fails() {
     std::fs::rename(vm.file("incompatible"), vm.file("slow")).unwrap();
     vm.dev.json(&["--no-wait", "group", "move", "Mail", "n2"]);
     vm.finish_migration();
+}
+
+#[test]
+fn promised_memory_is_shown_and_a_drain_names_its_lack() {
+    let dir = tempfile::tempdir().unwrap();
+    let vm = Vm::start(dir.path(), Lease::Long);
+    for node in ["n2", "n3"] {
+        vm.dev.json(&["node", "set", node, "MemoryOffered=1"]);
+    }
+    let [owner, other] = ["n1", "n2"].map(|node| vm.dev.json(&["node", "show", node]));
+    assert!(owner["memory_needed_mb"].as_u64() > Some(1), "{owner}");
+    assert_eq!((&other["memory_needed_mb"], &other["memory_offered_mb"]), (&0.into(), &1.into()));
+    let error = stderr(&vm.dev.run(&["node", "drain", "n1"]));
+    assert!(error.contains("only 1 MB of memory left"), "{error}");
+}
+
+#[test]
+fn cmdlet_migrates_a_machine_by_both_transports() {
+    let Some(_) = lab::program_or_skip("pwsh") else { return };
+    let dir = tempfile::tempdir().unwrap();
+    let (vm, port) = (Vm::start(dir.path(), Lease::Long), lab::services::free_ports(3));
+    vm.dev.json(&["web", "enable", "--port", &port.to_string()]);
+    std::fs::write(dir.path().join("ca.pem"), stdout(&vm.dev.run(&["web", "ca-certificate"]))).unwrap();
+    let token = stdout(&vm.dev.run(&["access", "token", "admin", "full", "--bearer"]));
+    vm.wait_for_progress();
+    let arguments = ["-Url", &format!("https://127.0.0.1:{port}"), "-Token", token.trim(), "-Certificate", "ca.pem"];
+    crate::powershell::run_script("machine", dir.path(), &dir.path().join("dev"), &arguments);
+    vm.wait_for_progress();
+    assert_eq!(gaps_ms(&vm.ticks()).len(), 2);
 }
