@@ -1,6 +1,6 @@
 namespace: quorate
 name: cluster
-version: 0.4.0
+version: 0.5.0
 description: Installs Quorate, forms a cluster and applies its configuration
 readme: README.md
 authors: [The Quorate authors]

@@ -70,7 +70,7 @@ pub use value::Value;
 pub use votes::VOTERS_MAX;
 
 /// The version of the program and its packages. The crates keep their own, which users' manifests name.
-pub const PRODUCT_VERSION: &str = "0.4.0";
+pub const PRODUCT_VERSION: &str = "0.5.0";
 
 /// The directory under which every node mounts the shared volumes, each by its name.
 pub const SHARED_VOLUMES_ROOT: &str = "/ClusterStorage";
