@@ -3,8 +3,7 @@
 use crate::config::ResourceConfig;
 use crate::next_command::resource_command;
 use crate::state::State;
-use api::keys::RESOURCES;
-use model::hive::diff_subkeys;
+use api::keys::Object;
 use model::{Message, Refused, ResourceId, Win32Code, message};
 use resource_schema::ocf::sql_server::AVAILABILITY_GROUP;
 use resource_schema::ocf::{SERVER_DIRECTORY, SERVER_LOGIN};
@@ -19,17 +18,23 @@ const PORTS: [(&str, &str, usize); 3] = [
 
 impl State {
     pub(crate) fn check_servers_apart(&self, before: &State) -> Result<(), Refused> {
-        let keys = diff_subkeys(before.hive.key(RESOURCES), self.hive.key(RESOURCES));
-        let changed =
-            keys.into_iter().filter_map(|(_, key)| self.config.resources.get(&ResourceId(key?.name().parse().ok()?)));
-        for resource in changed.filter(|it| it.copy_of.is_none() && self.port_of_server(it).is_some()) {
-            for other in self.replicated_resources().filter(|other| *other != resource.id) {
+        let servers = Vec::from_iter(self.replicated_resources());
+        if servers.len() < 2 {
+            return Ok(());
+        }
+        let known = Vec::from_iter(before.replicated_resources());
+        let is_changed = |id: &&ResourceId| {
+            let path = Object::Resource(**id).path();
+            !known.contains(id) || before.hive.key(&path) != self.hive.key(&path)
+        };
+        for resource in servers.iter().filter(is_changed) {
+            for other in servers.iter().filter(|other| *other != resource) {
                 // A collision that was there before must not keep anybody from ending it.
-                let is_new = |_: &Message| before.collision(resource.id, other).is_none();
-                if let Some(message) = self.collision(resource.id, other).filter(is_new) {
-                    let next =
-                        format!("{} --private", resource_command("properties", &self.config.resource(other).name));
-                    return Err(Refused::new(Win32Code::ERROR_OBJECT_ALREADY_EXISTS, message).next(next));
+                let is_old = || known.contains(resource) && before.collision(*resource, *other).is_some();
+                if let Some(message) = self.collision(*resource, *other).filter(|_| !is_old()) {
+                    let properties = resource_command("properties", &self.config.resource(*other).name);
+                    let refused = Refused::new(Win32Code::ERROR_OBJECT_ALREADY_EXISTS, message);
+                    return Err(refused.next(format!("{properties} --private")));
                 }
             }
         }
