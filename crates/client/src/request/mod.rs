@@ -40,7 +40,7 @@ impl Client {
             only_at_event: self.take_only_at_event(),
         };
         if !proto::fits(&request) {
-            // The same code as for an oversized registry value (docs/divergences.md).
+            // The same code as for an oversized registry value (docs/c-differences.md).
             let message = format!("The command is larger than {} bytes", proto::MESSAGE_BYTES_MAX);
             return Err(Refusal::new(Win32Code::ERROR_INVALID_PARAMETER, message));
         }

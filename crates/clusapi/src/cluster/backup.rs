@@ -1,5 +1,5 @@
 //! Backup and restore of the cluster database. WSFC has returned ERROR_CALL_NOT_IMPLEMENTED for these since Server
-//! 2008; here they work (docs/divergences.md).
+//! 2008; here they work (docs/c-differences.md).
 
 use crate::boundary::Fail;
 use crate::ffi::{handle, marshal};

@@ -1,5 +1,5 @@
 //! Security descriptors of keys, stored and returned in self-relative form. They are not enforced: the cluster's access
-//! list governs all keys (docs/divergences.md).
+//! list governs all keys (docs/c-differences.md).
 
 use crate::boundary::{Fail, INVALID, Win32Result, check_not_null, check_parameter};
 use crate::ffi::marshal;

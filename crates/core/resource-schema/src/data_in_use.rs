@@ -1,5 +1,5 @@
 //! The record of the directory or file on which a resource has last run. A resource starts on no other, and on no older
-//! state of it (docs/applications.md#data-in-a-directory).
+//! state of it (docs/application-data.md#data-in-a-directory).
 
 use crate::declarations::Data;
 use crate::start::Start;

@@ -1,4 +1,4 @@
-//! Decides which replica of a DRBD disk may be used (docs/replication.md).
+//! Decides which replica of a DRBD disk may be used (docs/drbd.md).
 //!
 //! While the replicas may differ, the cluster database records which one is authoritative. [`fence_peer`] writes that
 //! record when the replication link is lost, [`unfence_peer`] clears it, [`promote`] obeys it, and [`force`] overrides

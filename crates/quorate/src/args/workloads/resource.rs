@@ -153,7 +153,7 @@ pub(crate) enum ResourceCommand {
     /// Show or change the files that move with a resource
     ///
     /// While the resource is online, each file is saved to the cluster database whenever it changes. It is written on
-    /// the next node before the resource starts there. Anyone with read access to the cluster can read it. Database
+    /// the next node before the resource starts there. Anyone with full access to the cluster can read it. Database
     /// keys can be listed too, although every node already has them.
     Checkpoint {
         /// Name or ID

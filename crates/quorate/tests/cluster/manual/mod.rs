@@ -9,7 +9,7 @@ use machines::Machines;
 use page::Page;
 
 /// Pages that need more than these machines offer, each with the test that covers it.
-const TESTED_ELSEWHERE: [(&str, &str); 14] = [
+const TESTED_ELSEWHERE: [(&str, &str); 17] = [
     ("README.md", "crates/quorate/tests/cluster/readme.rs"),
     // Generated from the definitions.
     ("docs/commands.md", "crates/quorate/src/args/tests.rs"),
@@ -17,9 +17,12 @@ const TESTED_ELSEWHERE: [(&str, &str); 14] = [
     ("docs/disks.md", "system-tests/disks"),
     ("docs/libvirt.md", "system-tests/libvirt"),
     ("docs/postgresql.md", "crates/quorate/tests/lab/replicas/operation.rs"),
+    ("docs/postgresql-backups.md", "crates/quorate/tests/lab/replicas/backups.rs"),
+    ("docs/postgresql-recovery.md", "crates/quorate/tests/lab/replicas/recovery.rs"),
+    ("docs/postgresql-upgrade.md", "crates/quorate/tests/lab/replicas/backups.rs"),
     ("docs/mariadb-and-redis.md", "crates/quorate/tests/lab/replicas/agent_roles.rs"),
     ("docs/promotable.md", "crates/quorate/tests/lab/replicas/agents.rs"),
-    ("docs/replication.md", "system-tests/drbd"),
+    ("docs/drbd.md", "system-tests/drbd"),
     ("docs/san.md", "system-tests/storage-guest/layers.sh"),
     ("docs/sites.md", "system-tests/sites"),
     ("docs/sql-server.md", "system-tests/sql-server"),
@@ -53,10 +56,11 @@ const SETUP: &[(&str, Before, &str)] = &[
     ),
     // The check has to pass on a second node.
     ("docs/haproxy.md", Before::Text, "timeout 60 sh -c 'until quorate group move Front --plan; do sleep 0.2; done'"),
-    ("docs/monitoring.md", Before::Examples, SLEEPERS),
+    ("docs/monitoring-alerts.md", Before::Examples, SLEEPERS),
+    ("docs/monitoring-checks.md", Before::Examples, SLEEPERS),
     // The forecast for the groups of the previous page stays for up to a minute.
-    ("docs/monitoring.md", Before::Examples, "timeout 90 sh -c 'until quorate check; do sleep 1; done'"),
-    ("docs/monitoring.md", Before::Text, "echo 'nagios:x:990:990::/:/bin/false' >>/etc/passwd"),
+    ("docs/monitoring-checks.md", Before::Examples, "timeout 90 sh -c 'until quorate check; do sleep 1; done'"),
+    ("docs/monitoring-checks.md", Before::Text, "echo 'nagios:x:990:990::/:/bin/false' >>/etc/passwd"),
     ("docs/node-checks.md", Before::Examples, SLEEPERS),
     ("docs/operations.md", Before::Text, SLEEPERS),
     ("docs/pauses.md", Before::Examples, SLEEPERS),
@@ -115,8 +119,8 @@ const PLACEHOLDERS: &[(&str, &str)] = &[
 /// Examples that would start something that these machines lack, each with an option that prevents the start.
 const NOT_STARTED: &[(&str, &str, &str)] = &[
     ("docs/applications.md", "group online DB", " --plan"),
-    ("docs/applications.md", "group online Proxy", " --plan"),
-    ("docs/applications.md", "group online Cache", " --plan"),
+    ("docs/services.md", "group online Proxy", " --plan"),
+    ("docs/containers.md", "group online Cache", " --plan"),
     ("docs/fencing.md", "cluster watchdog on", " --plan"),
     ("docs/file-shares.md", "role create file-server", " --offline"),
     ("docs/file-shares.md", "online Files-Old", " --plan"),
@@ -124,9 +128,9 @@ const NOT_STARTED: &[(&str, &str, &str)] = &[
     ("docs/resource-libraries.md", "online Hello", " --plan"),
     ("docs/roles.md", "role create service", " --offline"),
     ("docs/roles.md", "role create container", " --offline"),
-    ("docs/roles.md", "role create database DB", " --offline"),
-    ("docs/roles.md", "role create virtual-machine", " --offline"),
-    ("docs/roles.md", "online Stock", " --plan"),
+    ("docs/postgresql-shared.md", "role create database DB", " --offline"),
+    ("docs/virtual-machines.md", "role create virtual-machine", " --offline"),
+    ("docs/postgresql-shared.md", "online Stock", " --plan"),
 ];
 
 /// Prefixes of commands that a healthy node refuses, each with part of the expected error. Other tests run them in the

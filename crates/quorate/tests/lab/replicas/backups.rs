@@ -1,9 +1,12 @@
-//! Runs the procedures of docs/postgresql.md for backups, restores and upgrades.
+//! Runs the procedures of the manual for backups, restores and upgrades of PostgreSQL.
 
 use super::Fixture;
 use lab::replicated_database::DATA;
 
-const MANUAL: &str = include_str!("../../../../../docs/postgresql.md");
+const MANUAL: &str = concat!(
+    include_str!("../../../../../docs/postgresql-backups.md"),
+    include_str!("../../../../../docs/postgresql-upgrade.md")
+);
 
 /// Returns the first block of a language after a heading.
 fn block(heading: &str, language: &str) -> &'static str {

@@ -1,5 +1,5 @@
 //! `Container`: a podman or docker container, run through the engine's CLI. It is online once it passes its health
-//! check or, without one, has stayed up briefly. It fails when it exits (docs/applications.md).
+//! check or, without one, has stayed up briefly. It fails when it exits (docs/containers.md).
 //!
 //! With docker, its processes are not children of the host and do not die with the engine's command. It therefore runs
 //! under a cgroup that the host and its guard can kill. That cgroup is unique to the resource and the node's

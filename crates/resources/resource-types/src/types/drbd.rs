@@ -1,4 +1,4 @@
-//! `DRBD`: a disk that DRBD replicates to another machine, with the file systems on it (docs/replication.md).
+//! `DRBD`: a disk that DRBD replicates to another machine, with the file systems on it (docs/drbd.md).
 //!
 //! The cluster database records which replica may be used, and `quorate drbd` enforces that. Stopping a resource does
 //! not need the cluster.

@@ -1,5 +1,6 @@
 //! `Virtual Machine`: a QEMU guest. QEMU runs as a process of the node, so it dies with the lease like any application.
-//! The guest is shut down through its power button, and the QEMU guest agent can report its health (docs/roles.md).
+//! The guest is shut down through its power button, and the QEMU guest agent can report its health
+//! (docs/virtual-machines.md).
 //!
 //! When its group moves, the guest is migrated live: the services of both nodes copy its memory through [`MIGRATION`]
 //! and [`MEMORY`] (docs/decisions/0022-live-migration.md). This module only detects on the source that the migration
