@@ -30,6 +30,7 @@ mkdir -p '%{buildroot}/etc/quorate' '%{buildroot}/var/lib/quorate' '%{buildroot}
 
 %post
 /sbin/ldconfig
+[ ! -e /etc/selinux/config ] || semodule --install /usr/share/quorate/quorate.cil || :
 /usr/share/quorate/hand-over || :
 if [ "$1" = 1 ]; then
     systemctl --quiet enable quorate || :
@@ -48,6 +49,7 @@ fi
 
 %postun
 /sbin/ldconfig
+[ "$1" != 0 ] || [ ! -e /etc/selinux/config ] || semodule --remove quorate || :
 [ ! -d /run/systemd/system ] || systemctl daemon-reload || :
 
 %files

@@ -2,12 +2,14 @@
 
 use crate::{DiskError, Machine, program};
 use os::PinnedPath;
-use rustix::fs::{Mode, OFlags, XattrFlags, getxattr, open, setxattr, stat};
+use rustix::fs::{Mode, OFlags, XattrFlags, getxattr, open, removexattr, setxattr, stat};
 use rustix::io::Errno;
 use std::io;
 use std::path::Path;
 
 const NFS_ACL: &str = "system.nfs4_acl";
+/// Without it, libvirt ignores its count of the domains that use the file's SELinux label.
+const LIBVIRT_LABEL_TIME: &str = "trusted.libvirt.security.timestamp_selinux";
 /// Reading, writing and appending data, and reading attributes and the list itself (RFC 7530, 6.2.1.3).
 const READ_AND_WRITE: u32 = 0x0012_0087;
 
@@ -33,6 +35,9 @@ pub(crate) fn give_away(file: &str, owner: &str) -> Result<(), DiskError> {
     let failed = |error| DiskError::failed(format!("{file} cannot be given to {owner}: {error}"));
     let held = PinnedPath::resolve(file.as_ref()).and_then(|pinned| pinned.hold_file()).map_err(failed)?;
     program::run("chown", &["--", owner, &held.path_for_child().map_err(failed)?])?;
+    // After an unmount, libvirt would take a label that it could not give back for one in use, and refuse the file.
+    // Most files have no such attribute.
+    let _ = removexattr(held.path(), LIBVIRT_LABEL_TIME);
     Ok(())
 }
 

@@ -30,6 +30,7 @@ const SCRIPT: &str = r#"while read -r kind name; do
         *BIRD) birdc -r show protocols | grep -q ' BGP .* Established' ;;
         *) vtysh -d bgpd -c 'show bgp neighbors' | grep -q 'BGP state = Established' ;;
         esac ;;
+    SELinux) ! grep -qs 1 /sys/fs/selinux/enforce || grep -qs ^1 "/sys/fs/selinux/booleans/${name#* }" ;;
     pool) grep -qvx 0 /sys/kernel/mm/hugepages/*/nr_*hugepages ;;
     user | group) [ "$kind" = user ] && table=passwd || table=group
         getent -- $table "$name" || { [ $? != 2 ] && printf '? %s %s\n' "$kind" "$name" >&3; } ;;

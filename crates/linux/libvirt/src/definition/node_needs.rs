@@ -20,6 +20,7 @@ impl Definition {
 
     /// Returns the kind and the name of everything else that a node has to have.
     pub fn node_needs(&self) -> Vec<(&'static str, String)> {
+        let is_on_nfs = self.storage().iter().flatten().any(|it| it.path.starts_with(model::SHARED_VOLUMES_ROOT));
         self.read(|domain| {
             let mut needs = Vec::new();
             for card in select(domain, "devices/interface") {
@@ -46,6 +47,7 @@ impl Definition {
                 }
             }
             needs.push(("pool", has(domain, "memoryBacking/hugepages").then_some("of huge pages")));
+            needs.push(("SELinux", is_on_nfs.then_some("boolean virt_use_nfs")));
             needs.into_iter().filter_map(|(kind, name)| Some((kind, name?.to_owned()))).collect()
         })
     }

@@ -176,6 +176,8 @@ fn media_and_networks_are_needed_on_every_node() {
     let devices = "<interface type='direct'><source dev='eth1'/><filterref filter='web'/></interface>
         <graphics listen='10.0.0.1'/><graphics listen='::'/><disk><encryption><secret uuid='ab'/></encryption></disk>";
     let special = domain("<memoryBacking><hugepages/></memoryBacking>", devices);
+    let shared = domain("", "<disk type='file'><source file='/ClusterStorage/Volume1/a.img'/></disk>");
+    assert_eq!(needs(shared), ["SELinux boolean virt_use_nfs"]);
     assert_eq!(needs(special), ["interface eth1", "filter web", "address 10.0.0.1", "secret ab", "pool of huge pages"]);
 }
 

@@ -35,6 +35,8 @@ const FINAL_SAVE_TIMEOUT: Duration = Duration::from_secs(5);
 const PERMISSIONS: u32 = 0o7777;
 /// Extended attribute that holds a file's SELinux label.
 const SELINUX_XATTR: &str = "security.selinux";
+/// Exists if SELinux is enabled.
+const SELINUX_STATE: &str = "/sys/fs/selinux/enforce";
 
 /// The checkpointed files of one attempt, by path.
 #[derive(Default)]
@@ -347,21 +349,30 @@ fn restore(path: &Path, image: &FileImage) -> io::Result<RestoreOutcome> {
     if matches!(read_pinned(&pinned, None), Ok(ReadOutcome::Read(_, Ok(present))) if present == *image) {
         return Ok(RestoreOutcome::Kept);
     }
-    pinned.replace(&image.content, 0o600, |new| set_metadata(new, &pinned, image))?;
+    pinned.replace(&image.content, 0o600, |new| set_metadata(new, path, &pinned, image))?;
     Ok(RestoreOutcome::Written)
 }
 
-fn set_metadata(file: &File, old: &PinnedPath, image: &FileImage) -> io::Result<()> {
+fn set_metadata(file: &File, path: &Path, old: &PinnedPath, image: &FileImage) -> io::Result<()> {
     fchown(file, Some(user_id(&image.owner)?), Some(group_id(&image.group)?))?;
     file.set_permissions(Permissions::from_mode(image.mode))?;
-    let mut label = [0; 256];
-    if let Ok(old) = old.open()
-        && let Ok(length) = fgetxattr(old, SELINUX_XATTR, &mut label[..])
-    {
+    if let Some(label) = selinux_label(path, old) {
         // If the label cannot be set, the one inherited from the directory has to do.
-        let _ = fsetxattr(file, SELINUX_XATTR, &label[..length], XattrFlags::empty());
+        let _ = fsetxattr(file, SELINUX_XATTR, &label, XattrFlags::empty());
     }
     Ok(())
+}
+
+/// Returns the label of the file that is replaced, or for a new file that of this node's policy.
+fn selinux_label(path: &Path, old: &PinnedPath) -> Option<Vec<u8>> {
+    if let Ok(old) = old.open() {
+        let mut label = [0; 256];
+        let length = fgetxattr(old, SELINUX_XATTR, &mut label[..]).ok()?;
+        return Some(label[..length].to_vec());
+    }
+    Path::new(SELINUX_STATE).exists().then_some(())?;
+    let found = os::Program::new("matchpathcon").args(["-n", "-m", "file"]).args([path]).blocking_output().ok()?;
+    Some(found.stdout.trim().into())
 }
 
 fn user_id(name: &str) -> io::Result<u32> {
