@@ -49,6 +49,14 @@ pub fn of_this_node(state: &State, me: NodeId) -> Option<Finding> {
     let config = state.config();
     let can_be_paused = !config.cluster.nodes_are_never_paused && is_virtual_machine();
     let node = config.nodes.get(&me).filter(|_| config.nodes.len() > 1 && can_be_paused)?;
+    // Until the level is raised, no node reports that it is virtual, and so its watchdog counts as fencing.
+    if !state.needs_stop_proof() && config.cluster.watchdog_timeout_s > 0 && state.power_agent_of(me).is_none() {
+        let text = format!(
+            "at the next functional level, the watchdog of this virtual machine is no fencing; add a power agent, or \
+             then set {NEVER_PAUSED_PROPERTY}=1 if nothing ever pauses a node"
+        );
+        return Some(finding(Warning, &node.name, COMPATIBILITY_CHECK, text, "quorate node power-agent --help"));
+    }
     let text = "a hypervisor can pause this virtual machine with its clock and its watchdog; when it continues, its \
                 groups briefly run beside their new owner";
     Some(finding(Warning, &node.name, HYPERVISOR_CHECK, text, "quorate cluster watchdog --help"))
