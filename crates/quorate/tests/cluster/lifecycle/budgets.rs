@@ -48,7 +48,7 @@ fn snapshot_without_room_is_postponed() {
         quorate dev --nodes 1 --no-demo --dir small >dev.log 2>&1 &
         trap "tail small/node1/*.log >&2; kill $!; wait" EXIT
         until grep -q Ctrl-C dev.log; do kill -0 $!; sleep 0.1; done
-        test -d small/node1/log
+        test -d small/node1/state/log
         write() { sed s/KEY/$1/ batch | quorate db batch -; }
         for key in 1 2 3 4 5 6 7 8 9 10 11 12; do write $key; done
         # A nearly full disk takes no new key.
@@ -60,7 +60,7 @@ fn snapshot_without_room_is_postponed() {
             truncate -s $size small/other && fallocate -l $size small/other
         }
         # A snapshot that is under way has been promised its room, and frees that of the one before.
-        is_full() { ! ls small/node1/log | grep -q '[.]new$' && [ $(free) -le 56000 ]; }
+        is_full() { ! ls small/node1/state/log | grep -q '[.]new$' && [ $(free) -le 56000 ]; }
         touch small/other
         until grep -rqs 'snapshot is postponed' small/node1/*.log; do
             until fill && is_full; do sleep 0.1; done
