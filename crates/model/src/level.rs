@@ -56,14 +56,10 @@ pub enum Feature {
     Budgets,
     /// Replicas, addresses and moves take account of sites, and a node can be renumbered (policies 38).
     Sites,
-    /// Planned moves stop dependents first and prove the position of an agent's copy, and failback respects sites and
-    /// maintenance (policies 7.17, 11.27, 34.9).
-    PlannedMoves,
-    /// Placement counts the memory of virtual machines, and balances them (policies 9.54 to 9.57).
-    MachineMemory,
-    /// A request starts a group's providers, and AutoAssignNodeSite and EmbeddedFailureAction have an effect
-    /// (policies 9.58, 11.28).
-    WsfcBehaviour,
+    /// Planned moves stop dependents first and prove the position of an agent's copy, failback respects sites and
+    /// maintenance, placement counts the memory of machines, and a request starts a group's providers (policies 7.17,
+    /// 9.54 to 9.58, 11.27, 11.28, 34.9).
+    Policies,
 }
 
 /// Name of the validation check for what an upgrade changes.
@@ -95,9 +91,7 @@ impl Version {
             | Feature::LiveChanges
             | Feature::Budgets
             | Feature::Sites
-            | Feature::PlannedMoves
-            | Feature::MachineMemory
-            | Feature::WsfcBehaviour => self.level >= 5,
+            | Feature::Policies => self.level >= 5,
         }
     }
 

@@ -73,7 +73,7 @@ impl Config {
     /// A machine needs the memory of its guest, unless MemoryNeeded says otherwise (policies 9.54).
     pub(super) fn needs_of_resource(&self, type_name: &str, reader: &KeyReader<'_>) -> Result<Needs, Corruption> {
         let mut needs = reader.needs(ObjectKind::Resource, "MemoryNeeded", "CpuNeeded")?;
-        if needs.memory_mb == 0 && self.counts_machine_memory() {
+        if needs.memory_mb == 0 && self.has_current_policies() {
             let property = |name: &str| reader.key.subkey(keys::PARAMETERS)?.value(name);
             needs.memory_mb = resource_schema::machine_memory::memory_mb(type_name, property).unwrap_or(0).into();
         }

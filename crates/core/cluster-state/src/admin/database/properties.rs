@@ -201,9 +201,7 @@ impl State {
         let can_embed = self.is_machine(*id) || self.type_of(object).is_none();
         let at_start = |name: &String| {
             READ_AT_START.contains(&name.as_str())
-                || name == "EmbeddedFailureAction"
-                    && can_embed
-                    && self.config.cluster.version.supports(model::Feature::WsfcBehaviour)
+                || name == "EmbeddedFailureAction" && can_embed && self.config.has_current_policies()
         };
         match scope {
             PropertyScope::Private if running && self.applies_while_online(*id, changed) => Reply::Done,

@@ -150,7 +150,7 @@ impl Apply<'_> {
     /// Puts the nodes that are in no fault domain into the sites of their subnets (policies 9.58).
     pub(crate) fn assign_sites(&mut self) {
         let config = &self.state.config;
-        if !config.cluster.assigns_sites || !config.cluster.version.supports(model::Feature::WsfcBehaviour) {
+        if !config.cluster.assigns_sites || !config.has_current_policies() {
             return;
         }
         let homeless = config.nodes.values().filter(|node| node.fault_domain.is_none());

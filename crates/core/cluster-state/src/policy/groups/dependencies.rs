@@ -40,7 +40,7 @@ impl ProviderStatus {
     fn of(config: &Config, group: &GroupRuntime, state: GroupState) -> Option<ProviderStatus> {
         match state {
             // A dependent that started now would lose it in a moment.
-            GroupState::Online if group.leave_at.is_some() && config.guards_planned_moves() => {
+            GroupState::Online if group.leave_at.is_some() && config.has_current_policies() => {
                 Some(ProviderStatus::Pending)
             }
             GroupState::Online => Some(ProviderStatus::Online),

@@ -199,7 +199,7 @@ impl State {
     pub(crate) fn failback_obstacle(&self, group: GroupId) -> Option<Message> {
         self.check_may_be_moved(group).err().map(|refusal| refusal.message).or_else(|| {
             let moved =
-                self.config.guards_planned_moves().then(|| self.companions(group).into_iter().chain([group]))?;
+                self.config.has_current_policies().then(|| self.companions(group).into_iter().chain([group]))?;
             let held = moved.into_iter().find(|id| self.is_in_maintenance(*id))?;
             Some(message!(GroupIsInMaintenance { group: name_of_group(self, held) }))
         })

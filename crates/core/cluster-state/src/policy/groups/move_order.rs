@@ -32,8 +32,8 @@ impl Apply<'_> {
 }
 
 impl Config {
-    pub(crate) fn guards_planned_moves(&self) -> bool {
-        self.cluster.version.supports(Feature::PlannedMoves)
+    pub(crate) fn has_current_policies(&self) -> bool {
+        self.cluster.version.supports(Feature::Policies)
     }
 }
 
@@ -47,7 +47,7 @@ impl State {
                 && self.migration(id).is_none()
         };
         let may_wait = is_planned
-            && self.config.guards_planned_moves()
+            && self.config.has_current_policies()
             && self.config.is_provider(group)
             && self.resources_of(group).iter().copied().all(serves);
         let awaited = may_wait.then(|| self.find_dependent(group, |id| self.is_about_to_go_offline(id)))??;

@@ -20,7 +20,7 @@ impl Apply<'_> {
     /// 87, 5012, 5023, 5959, 5960, 5005, 70, 5071. Nothing here blocks: the caller implements SYNCHRONOUS.
     pub(crate) fn online_group(&mut self, group: GroupId, node: Option<NodeId>, bits: u32) -> Result<Reply, Refused> {
         let flags = OnlineGroupFlags::from_bits(bits)?;
-        let starts_providers = self.state.config.cluster.version.supports(model::Feature::WsfcBehaviour);
+        let starts_providers = self.state.config.has_current_policies();
         let is_alone = flags.has(OnlineGroupFlags::WITHOUT_PROVIDERS);
         if is_alone && !starts_providers {
             return Err(OnlineGroupFlags::refuse(OnlineGroupFlags::WITHOUT_PROVIDERS.bits()));

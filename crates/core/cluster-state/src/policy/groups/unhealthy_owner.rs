@@ -65,7 +65,7 @@ impl Apply<'_> {
         for group in groups {
             let config = &self.state.config;
             let may_move =
-                config.is_ordinary(group) && (config.guards_planned_moves() || !self.state.ignores_checks(group));
+                config.is_ordinary(group) && (config.has_current_policies() || !self.state.ignores_checks(group));
             if may_move && self.state.would_fail_back_to(group, node) {
                 self.change_group(group, |group| group.failback = Some(Failback::Due));
             }

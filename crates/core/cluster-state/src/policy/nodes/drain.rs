@@ -349,7 +349,7 @@ impl State {
         }
         let best = self.plan_placement(group, PlacementTrigger::Request);
         let lacks_link = |node| self.lacks_link(group, node);
-        if !self.config.guards_planned_moves()
+        if !self.config.has_current_policies()
             || !best.node.is_some_and(lacks_link)
             || lacks_link(self.group(group).owner)
         {

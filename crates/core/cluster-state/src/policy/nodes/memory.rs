@@ -1,12 +1,11 @@
 //! The memory that each node reports, and how much of it groups may use (policies 9.54).
 
 use crate::apply::Apply;
-use crate::config::Config;
 use crate::outcome::Reply;
 use crate::policy::placement::Unsuitable;
 use crate::state::State;
 use api::keys::Object;
-use model::{Feature, GroupId, Incarnation, NodeId, Refused};
+use model::{GroupId, Incarnation, NodeId, Refused};
 
 /// The node itself gets this, and a share of all memory for page tables and for QEMU.
 const RESERVED_MB: u64 = 256;
@@ -25,29 +24,23 @@ impl Apply<'_> {
     }
 }
 
-impl Config {
-    pub(crate) fn counts_machine_memory(&self) -> bool {
-        self.cluster.version.supports(Feature::MachineMemory)
-    }
-}
-
 impl State {
     /// Returns whether the memory that the object needs follows from its private properties.
     pub(crate) fn has_derived_needs(&self, object: &Object) -> bool {
         let Object::Resource(id) = object else { return false };
-        self.config.counts_machine_memory() && self.config.resources.contains_key(id) && self.is_machine(*id)
+        self.config.has_current_policies() && self.config.resources.contains_key(id) && self.is_machine(*id)
     }
 
     /// Returns whether the group has a machine that does not fit on its owner.
     pub(crate) fn machine_lacks_room(&self, group: GroupId) -> bool {
-        self.config.counts_machine_memory()
+        self.config.has_current_policies()
             && self.resources_of(group).iter().any(|id| self.is_machine(*id))
             && matches!(self.obstacle(group, self.group(group).owner, false), Some(Unsuitable::LacksCapacity { .. }))
     }
 
     /// Returns whether the node should report that it has this much memory.
     pub fn lacks_memory_report(&self, node: NodeId, mb: u32) -> bool {
-        self.config.counts_machine_memory() && self.runtime.nodes.get(&node).is_some_and(|it| it.memory_mb != mb)
+        self.config.has_current_policies() && self.runtime.nodes.get(&node).is_some_and(|it| it.memory_mb != mb)
     }
 
     /// Returns the MB that the node's groups need in total.

@@ -57,7 +57,7 @@ impl Apply<'_> {
 impl State {
     fn has_machines_to_balance(&self) -> bool {
         let mut resources = self.config.demands.keys().flat_map(|group| self.resources_of(*group));
-        self.config.counts_machine_memory()
+        self.config.has_current_policies()
             && self.config.nodes.keys().filter(|node| self.memory_offered(**node).is_some()).count() > 1
             && resources.any(|id| self.is_machine(*id))
     }

@@ -112,7 +112,7 @@ impl State {
 
     /// Returns whether only the copies that it depends on can make the group leave a node for its health.
     pub(crate) fn depends_only_on_copies(&self, group: GroupId) -> bool {
-        self.config.guards_planned_moves()
+        self.config.has_current_policies()
             && !self.config.required_templates(group).is_empty()
             && !self.config.checked_groups.contains(&group)
             && !self.config.rules_by_group.contains_key(&group)
@@ -127,7 +127,7 @@ impl State {
             self.config.required_templates(group).into_iter().filter(|template| !self.has_online_copy(*template, node));
         let missing = missing.map(|id| HealthProblem::LacksCopy {
             template: self.config.group(id).name.clone(),
-            is_offline: self.config.guards_planned_moves()
+            is_offline: self.config.has_current_policies()
                 && !self.resources_of(id).iter().any(|it| self.persistent_online(*it)),
         });
         let failing = self.config.group(group).checks.iter().filter_map(|check| {

@@ -219,7 +219,7 @@ impl State {
 
     /// Returns whether a drain that finds no node leaves the group running, instead of parking it.
     pub(crate) fn has_reason_to_stay(&self, group: GroupId) -> bool {
-        let waits_for_room = self.config.counts_machine_memory() && self.can_keep_machine(group);
+        let waits_for_room = self.config.has_current_policies() && self.can_keep_machine(group);
         let lacks_room =
             |node| waits_for_room && self.accepts_groups(node) && self.lacks_capacity(group, node).is_some();
         self.config.nodes.keys().any(|node| self.reason_to_stay(group, *node).is_some() || lacks_room(*node))

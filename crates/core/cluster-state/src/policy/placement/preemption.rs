@@ -100,7 +100,7 @@ impl State {
             nodes.filter(|node| matches!(self.obstacle(group, *node, false), Some(Unsuitable::LacksCapacity { .. })));
         let mut plans = short.filter_map(|node| Some((node, self.victims_on(node, group)?)));
         let highest = |victims: &[GroupId]| victims.iter().map(|victim| self.config.group(*victim).priority).max();
-        match self.config.counts_machine_memory() {
+        match self.config.has_current_policies() {
             // A victim of higher priority would go on to preempt the others.
             true => plans.min_by_key(|(_, victims)| highest(victims)),
             false => plans.next(),

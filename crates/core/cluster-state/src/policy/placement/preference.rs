@@ -123,7 +123,7 @@ impl State {
 
     /// Ranks a node as placement does: by its site, and then by the list of preferred owners. Lower is better.
     pub(crate) fn failback_rank(&self, group: GroupId, node: NodeId) -> (usize, usize) {
-        let site = self.roster_entry(node).and_then(|entry| entry.site).filter(|_| self.config.guards_planned_moves());
+        let site = self.roster_entry(node).and_then(|entry| entry.site).filter(|_| self.config.has_current_policies());
         let of_site = site.and_then(|site| self.preferred_sites(group).iter().position(|it| *it == Some(site)));
         let in_list = self.config.group(group).preferred_owners.iter().position(|it| *it == node);
         (of_site.unwrap_or(usize::MAX), in_list.unwrap_or(usize::MAX))

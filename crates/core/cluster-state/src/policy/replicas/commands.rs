@@ -110,7 +110,7 @@ impl State {
     pub(crate) fn check_copy_can_be_spared(&self, group: GroupId) -> Result<(), Refused> {
         let GroupKind::Copy { template, node } = self.config.kind(group) else { return Ok(()) };
         let is_wanted = |original: &ResourceId| {
-            self.config.guards_planned_moves()
+            self.config.has_current_policies()
                 && self.primary_group(*original).is_some_and(|role| self.group_desired_online(role))
         };
         let original = self.replicated_resource_in(template).filter(is_wanted);
@@ -120,7 +120,7 @@ impl State {
     fn check_commits_continue(&self, original: ResourceId, nodes: &[NodeId]) -> Result<(), Refused> {
         let Some(record) = self.replication(original) else { return Ok(()) };
         let is_leaving = |(node, copy): &(NodeId, ResourceId)| {
-            self.draining(*node).is_some() || self.config.guards_planned_moves() && !self.persistent_online(*copy)
+            self.draining(*node).is_some() || self.config.has_current_policies() && !self.persistent_online(*copy)
         };
         let leaving = self.config.copies_of_resource(original).filter(is_leaving);
         let mut gone = BTreeSet::from_iter(leaving.map(|(node, _)| node.0));

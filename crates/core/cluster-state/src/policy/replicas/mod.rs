@@ -46,7 +46,7 @@ impl Apply<'_> {
         let is_copy = matches!(state.config.kind(group), GroupKind::Copy { .. });
         if is_agent
             && is_copy
-            && state.config.guards_planned_moves()
+            && state.config.has_current_policies()
             && let Some(copy) = state.config.counterpart_in(group, original).filter(lacks_provider)
         {
             self.fail_replica(copy, message!(ItsProviderFailed));

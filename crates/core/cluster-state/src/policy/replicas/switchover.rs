@@ -18,7 +18,7 @@ impl State {
         // A resource host from before a hand-over cannot ask the servers.
         let can_ask = |node| self.host_of(node).is_none_or(|host| host.version >= self.version());
         let is_checked = AgentName::is_agent_type(type_name)
-            && self.config.guards_planned_moves()
+            && self.config.has_current_policies()
             && self.private_count(original, MAY_LOSE_WRITES) != Some(1)
             && self.config.copies_of_resource(original).all(|(node, _)| can_ask(node));
         if is_checked { Method::of_agent(type_name) } else { Method::Unchecked }

@@ -71,7 +71,7 @@ impl Apply<'_> {
             self.change_resource(id, |resource| resource.is_unhealthy = false);
             let group = self.state.config.resource(id).group;
             self.watch_carrier(group);
-            if self.state.config.guards_planned_moves() {
+            if self.state.config.has_current_policies() {
                 // Their failback may have waited.
                 self.dirty.extend(self.state.companions(group));
             }
