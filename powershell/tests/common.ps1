@@ -22,6 +22,11 @@ function Assert-Error([string]$Pattern, [scriptblock]$Script) {
     throw "expected an error <$Pattern> from $Script"
 }
 
+function Connect-WhenReady([string]$Url, [string]$Token, [string]$Certificate) {
+    $env:NO_PROXY, $secret = '127.0.0.1', [Net.NetworkCredential]::new('', $Token).SecurePassword
+    Wait-Until { Connect-Cluster $Url -Token $secret -Certificate $Certificate -ErrorAction SilentlyContinue }
+}
+
 function Wait-Until([scriptblock]$Condition) {
     $end = (Get-Date).AddSeconds(60)
     while (-not (& $Condition)) {

@@ -1,15 +1,16 @@
 //! Runs the scripts in `powershell/tests` against real services, through the command and through the HTTP API.
 
-use crate::support::{Services, program, stderr, stdout, unconfigured};
+use crate::support::{DevCluster, Services, program, stderr, stdout, unconfigured};
 use crate::web::fixture::Https;
 use std::path::Path;
 use std::process::{Command, Stdio};
+use systemd::fake::FakeSystemd;
 
 fn run(script: &str, services: &Services, arguments: &[&str]) {
     run_script(script, &services.dir, &services.socket(1), arguments);
 }
 
-pub fn run_script(script: &str, dir: &Path, cluster: &Path, arguments: &[&str]) {
+fn run_script(script: &str, dir: &Path, cluster: &Path, arguments: &[&str]) {
     let Some(pwsh) = lab::program_or_skip("pwsh") else { return };
     let root = Path::new(env!("CARGO_MANIFEST_DIR")).join("../../powershell");
     let mut command = Command::new(pwsh);
@@ -21,6 +22,25 @@ pub fn run_script(script: &str, dir: &Path, cluster: &Path, arguments: &[&str]) 
     command.env("POWERSHELL_TELEMETRY_OPTOUT", "1").env("POWERSHELL_UPDATECHECK", "Off");
     let output = command.output().unwrap();
     assert!(output.status.success(), "{}{}", stdout(&output), stderr(&output));
+}
+
+/// Runs a script that uses the command first, and then calls `Connect-WhenReady` for the HTTP API.
+pub fn run_by_both_transports(script: &str, dev: &DevCluster) {
+    let (dir, port) = (dev.dir.parent().unwrap(), lab::services::free_ports(3));
+    dev.json(&["web", "enable", "--port", &port.to_string()]);
+    std::fs::write(dir.join("ca.pem"), stdout(&dev.run(&["web", "ca-certificate"]))).unwrap();
+    let token = stdout(&dev.run(&["access", "token", "admin", "full", "--bearer"]));
+    run_script(script, dir, &dev.dir, &[&format!("https://127.0.0.1:{port}"), token.trim(), "ca.pem"]);
+}
+
+#[test]
+fn cmdlet_creates_a_service_role_by_both_transports() {
+    let Some(_) = lab::program_or_skip("dbus-daemon") else { return };
+    let (dir, systemd) = (tempfile::tempdir().unwrap(), FakeSystemd::start());
+    systemd.define("shop.service", "sleep 1000");
+    let bus = [("DBUS_SYSTEM_BUS_ADDRESS", Path::new(&systemd.address))];
+    let dev = DevCluster::start_with(&dir.path().join("dev"), &["--nodes", "1", "--no-demo"], &bus);
+    run_by_both_transports("service", &dev);
 }
 
 #[test]

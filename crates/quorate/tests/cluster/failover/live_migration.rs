@@ -1,7 +1,7 @@
 //! Tests live migration of virtual machines with `lab qemu`, a fake that counts and speaks QMP.
 //! `system-tests/migration` covers the real QEMU.
 
-use crate::support::{DEADLINE, DevCluster, Lease, kill, run, stderr, stdout, wait_until};
+use crate::support::{DEADLINE, DevCluster, Lease, kill, run, stderr, wait_until};
 use rustix::process::Signal;
 use serde_json::Value;
 use std::path::{Path, PathBuf};
@@ -257,13 +257,9 @@ fn promised_memory_is_shown_and_a_drain_names_its_lack() {
 fn cmdlet_migrates_a_machine_by_both_transports() {
     let Some(_) = lab::program_or_skip("pwsh") else { return };
     let dir = tempfile::tempdir().unwrap();
-    let (vm, port) = (Vm::start(dir.path(), Lease::Long), lab::services::free_ports(3));
-    vm.dev.json(&["web", "enable", "--port", &port.to_string()]);
-    std::fs::write(dir.path().join("ca.pem"), stdout(&vm.dev.run(&["web", "ca-certificate"]))).unwrap();
-    let token = stdout(&vm.dev.run(&["access", "token", "admin", "full", "--bearer"]));
+    let vm = Vm::start(dir.path(), Lease::Long);
     vm.wait_for_progress();
-    let arguments = ["-Url", &format!("https://127.0.0.1:{port}"), "-Token", token.trim(), "-Certificate", "ca.pem"];
-    crate::powershell::run_script("machine", dir.path(), &dir.path().join("dev"), &arguments);
+    crate::powershell::run_by_both_transports("machine", &vm.dev);
     vm.wait_for_progress();
     assert_eq!(gaps_ms(&vm.ticks()).len(), 2);
 }
