@@ -555,6 +555,9 @@ events! {
     1106 "A virtual machine migrates to a node that has more memory left."
         "The groups of its node need more of its memory than AutoBalancerLevel allows."
         "Nothing. To keep the machine where it is: `quorate group set GROUP PlacementOptions=1`.";
+    1110 "A group stays offline, although a group that depends on it is to start."
+        "No node can run it now; the event says why."
+        "Remove the obstacle, and run `quorate group online GROUP`.";
 }
 
 #[cfg(test)]

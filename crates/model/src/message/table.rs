@@ -805,4 +805,5 @@ message_table! {
     1107 ThatNodeHasMoreRoom {} "that node has more memory left";
     1108 ServerHasDirectory { resource directory } "\"{resource}\" already uses {directory}; choose another ServerDirectory, or --data for a new role";
     1109 ServerHasPort { resource port parameter } "\"{resource}\" already uses port {port}; choose another with {parameter}=NUMBER";
+    1110 ProviderWasNotStarted { group why } "Group \"{group}\", which another group depends on, was not started: {why}.";
 }

@@ -87,6 +87,7 @@ impl ResourceRuntime {
             stop_failure: None,
             needs_restart: false,
             awaited_terminate_ms: 0,
+            memory_at_start_mb: 0,
             rolling_restart: None,
             restart_gate: None,
             replication: None,

@@ -23,7 +23,7 @@ impl Apply<'_> {
         change(resource);
         if !resource.may_be_running {
             (resource.stop_failure, resource.needs_restart, resource.awaited_terminate_ms) = (None, false, 0);
-            resource.is_unhealthy = false;
+            (resource.is_unhealthy, resource.memory_at_start_mb) = (false, 0);
         }
         let state_changed = resource.state != state;
         if state_changed {

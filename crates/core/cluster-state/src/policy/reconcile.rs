@@ -178,9 +178,11 @@ impl Apply<'_> {
             self.change_group(group, |group| group.started = true);
         }
         let awaited_terminate_ms = self.state.awaited_terminate_ms(id);
+        let memory_mb = self.state.counted_guest_memory(id);
         self.change_resource(id, |resource| {
             resource.state = ResourceState::OnlinePending;
             resource.awaited_terminate_ms = awaited_terminate_ms;
+            resource.memory_at_start_mb = memory_mb;
             resource.attempt = Attempt(resource.attempt.0 + 1);
             resource.epoch = epoch;
             resource.may_be_running = true;

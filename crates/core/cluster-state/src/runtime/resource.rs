@@ -53,6 +53,8 @@ pub struct ResourceRuntime {
     /// The time that the attempt's host allows for a `terminate` that other nodes wait for. With 0, the host may take the
     /// attempt for harmless, and keep feeding the watchdog (leases 37).
     pub awaited_terminate_ms: u32,
+    /// What a machine's guest got at the start, and keeps whatever its properties say since (policies 9.54).
+    pub memory_at_start_mb: u32,
     /// The part of a copy in the restart of all copies (policies 33.9).
     pub rolling_restart: Option<RestartStage>,
     /// Set for the copy whose restart is in progress (policies 37.7).

@@ -585,6 +585,9 @@ pub struct Resource {
     /// The time that its host allows for a `terminate` that other nodes wait for.
     #[prost(uint32, tag = "1001")]
     pub awaited_terminate_ms: u32,
+    /// What the guest of a machine got at its start.
+    #[prost(uint32, tag = "1110")]
+    pub memory_at_start_mb: u32,
     #[prost(message, optional, tag = "1050")]
     pub restart_gate: ::core::option::Option<HealthGate>,
     #[prost(uint32, optional, tag = "1020")]

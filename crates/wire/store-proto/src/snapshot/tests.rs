@@ -47,6 +47,7 @@ fn resource(state: ResourceState, recovery: Recovery, hold: Option<Hold>) -> Arc
         stop_failure: Some("it is busy".into()),
         needs_restart: true,
         awaited_terminate_ms: 10_000,
+        memory_at_start_mb: 2_048,
         retries: Some(0),
         is_unhealthy: true,
         durations: Durations { pending_since: ClusterTime(70), start_ms: Some(0), stop_ms: None },

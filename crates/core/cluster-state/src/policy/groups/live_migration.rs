@@ -87,7 +87,7 @@ impl Apply<'_> {
                 self.state.runtime.migrations.insert(resource, Migration { stage, ..migration });
                 return Ok(Reply::Done);
             }
-            Err(problem) => problem,
+            Err(problem) => self.state.memory_mismatch(resource).unwrap_or(problem),
         };
         self.state.runtime.migrations.remove(&resource);
         let (name, to) = (name_of_resource(self.state, resource), name_of_node(self.state, migration.to));
@@ -198,9 +198,18 @@ impl State {
 
     /// Returns why the copy of the machine's memory will fail, if that is known beforehand.
     pub(crate) fn expected_copy_failure(&self, machine: ResourceId) -> Option<&'static str> {
-        let Value::MultiSz(listed) = self.explicit_private(machine, SNAPSHOTS)? else { return None };
+        let Some(Value::MultiSz(listed)) = self.explicit_private(machine, SNAPSHOTS) else {
+            return self.memory_mismatch(machine);
+        };
         let has_snapshot = listed.iter().any(|xml| xml.contains("</domainsnapshot>"));
         has_snapshot.then_some("libvirt does not migrate a domain while it lists snapshots of it")
+    }
+
+    /// The target starts QEMU by the properties, and that cannot take a guest of another size. libvirt sends its live XML.
+    fn memory_mismatch(&self, machine: ResourceId) -> Option<&'static str> {
+        let sizes = [self.resource(machine).memory_at_start_mb, self.counted_guest_memory(machine)];
+        let is_libvirt = self.explicit_private(machine, DOMAIN_XML).is_some();
+        (!is_libvirt && !sizes.contains(&0) && sizes[0] != sizes[1]).then_some("its Memory has changed since its start")
     }
 
     /// Returns whether nodes report what they lack for this resource, along with their missing volumes.

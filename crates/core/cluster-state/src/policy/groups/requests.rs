@@ -13,7 +13,7 @@ use crate::state::State;
 use imbl::Vector;
 use model::Message;
 use model::flags::{MoveFlags, OfflineGroupFlags, OnlineGroupFlags};
-use model::{GroupId, NodeId, Refused, ResourceId, ResourceState, Win32Code, message};
+use model::{GroupId, GroupState, NodeId, Refused, ResourceId, ResourceState, Win32Code, message};
 
 impl Apply<'_> {
     /// Brings the group online, on `node` if given, and the groups that it starts after (policies 11.28). Refuses with
@@ -28,12 +28,23 @@ impl Apply<'_> {
         let reply = self.online_one_group(group, node, flags)?;
         if starts_providers && !is_alone && reply == Reply::Pending {
             for provider in self.state.providers_to_start(group) {
-                // If a provider can start nowhere, the wait of its dependent names it.
-                let started = self.online_one_group(provider, None, OnlineGroupFlags::NONE);
-                drop(started.or_else(|_| self.online_one_group(provider, None, OnlineGroupFlags::BEST_POSSIBLE_NODE)));
+                self.start_provider(provider);
             }
         }
         Ok(reply)
+    }
+
+    /// A provider that can start nowhere does not fail the request: its dependent waits for it.
+    fn start_provider(&mut self, group: GroupId) {
+        let started = self.online_one_group(group, None, OnlineGroupFlags::NONE);
+        let started = started.or_else(|_| self.online_one_group(group, None, OnlineGroupFlags::BEST_POSSIBLE_NODE));
+        if let Err(refused) = started
+            && self.state.group(group).state == GroupState::Offline
+        {
+            let text =
+                message!(ProviderWasNotStarted { group: name_of_group(self.state, group), why: refused.message });
+            self.record_group(Level::Warning, group, "policies 11.28", text, Vec::new());
+        }
     }
 
     /// Brings all resources of the group online, providers first.

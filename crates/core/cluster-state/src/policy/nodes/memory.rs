@@ -5,7 +5,7 @@ use crate::outcome::Reply;
 use crate::policy::placement::Unsuitable;
 use crate::state::State;
 use api::keys::Object;
-use model::{GroupId, Incarnation, NodeId, Refused};
+use model::{GroupId, Incarnation, NodeId, Refused, ResourceId, Value};
 
 /// The node itself gets this, and a share of all memory for page tables and for QEMU.
 const RESERVED_MB: u64 = 256;
@@ -29,6 +29,16 @@ impl State {
     pub(crate) fn has_derived_needs(&self, object: &Object) -> bool {
         let Object::Resource(id) = object else { return false };
         self.config.has_current_policies() && self.config.resources.contains_key(id) && self.is_machine(*id)
+    }
+
+    /// Returns the memory of a machine's guest; 0 if MemoryNeeded counts instead, and for other resources.
+    pub(crate) fn counted_guest_memory(&self, resource: ResourceId) -> u32 {
+        let (object, needed) = (Object::Resource(resource), self.config.resource(resource).demands.needs.memory_mb);
+        let is_overridden = || matches!(self.hive.value(&object.path(), "MemoryNeeded"), Some(Value::Dword(1..)));
+        if needed == 0 || !self.has_derived_needs(&object) || is_overridden() {
+            return 0;
+        }
+        u32::try_from(needed).unwrap_or(u32::MAX)
     }
 
     /// Returns whether the group has a machine that does not fit on its owner.

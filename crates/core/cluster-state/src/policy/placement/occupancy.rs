@@ -302,7 +302,7 @@ impl Config {
 
 fn compute_allocation(config: &Config, runtime: &Runtime, id: GroupId) -> Option<Allocation> {
     let (group, facts) = (config.groups.get(&id)?, runtime.groups.get(&id)?);
-    let needs = config.demands.get(&id).map_or_else(Needs::default, |demands| demands.needs);
+    let mut needs = config.demands.get(&id).map_or_else(Needs::default, |demands| demands.needs);
     let mut tags: Vec<AffinityTag> = group.anti_affinity.iter().cloned().map(AffinityTag::Class).collect();
     let enabled = |rule: &&Folded| config.affinity_rules.get(*rule).is_some_and(|rule| rule.enabled);
     tags.extend(config.rules_by_group.get(&id).into_iter().flatten().filter(enabled).cloned().map(AffinityTag::Rule));
@@ -314,6 +314,7 @@ fn compute_allocation(config: &Config, runtime: &Runtime, id: GroupId) -> Option
         group.resources.iter().filter_map(|id| Some((config.resources.get(id)?, runtime.resources.get(id)?)))
     {
         runs |= facts.may_be_running;
+        needs.memory_mb += u64::from(facts.memory_at_start_mb).saturating_sub(resource.demands.needs.memory_mb);
         desired |= resource.persistent_online.unwrap_or(group.persistent_online)
             && facts.hold.is_none_or(|hold| hold == Hold::Restarting);
     }
@@ -323,7 +324,9 @@ fn compute_allocation(config: &Config, runtime: &Runtime, id: GroupId) -> Option
     // A waiting group is allocated only where capacity is being freed for it, or on the node that it returns to.
     let goes_back = !config.old_logs.no_room_for_return && facts.parked && !runs;
     let target = facts.moving.filter(|moving| goes_back && !moving.why.is_drain()).map(|moving| moving.to);
-    let reserved = facts.preemption.as_ref().map(|preemption| preemption.node).or(target);
+    // Another node may have got room while the victims are still stopping.
+    let preemption = facts.preemption.as_ref().filter(|_| facts.parked || !config.has_current_policies());
+    let reserved = preemption.map(|preemption| preemption.node).or(target);
     if let Some(node) = reserved.filter(|_| to_be_started) {
         return Some(Allocation { nodes: vec![node], tags, needs, offline_on: None, waits: true });
     }
